@@ -246,6 +246,24 @@ public final class LogReader {
         return probe == ReadStatus.READ ? readEntry(entries, 0, sink, scratch) : tryReadAt(position, sink, scratch);
     }
 
+    /**
+     * Returns the key hashes with which a moved message was written. Reads the whole log entry.
+     *
+     * @return none if there is no moved message at the position, or if it is corrupt or unreadable, which is reported
+     */
+    public long[] movedKeyHashes(long position, ReadScratch scratch) {
+        LongArrayList hashes = new LongArrayList();
+        EntryView entry = scratch.entry();
+        RecordSink sink = (buffer, index, length, offset) -> {
+            for (int key = 0; entry.kind() == RecordKind.MOVED && key < entry.keyCount(); key++) {
+                hashes.addLong(entry.keyHash(key));
+            }
+            return true;
+        };
+        boolean unused = readAt(position, sink, scratch);
+        return hashes.toLongArray();
+    }
+
     private boolean isIndexed(int queueNo, long position, ReadScratch scratch) {
         long offset = scratch.view().getLong(MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN);
         IndexEntries entries = scratch.entries();

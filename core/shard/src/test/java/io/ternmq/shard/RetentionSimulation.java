@@ -15,7 +15,9 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.EncodedMessage;
@@ -24,6 +26,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +36,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A seeded simulation of topics with all kinds of retention on a faulty disk, with a follower. A model says which
@@ -196,6 +200,10 @@ final class RetentionSimulation {
             String key = "key" + nextValue++;
             String body = key + "v".repeat(random.nextInt(random.nextInt(5) == 0 ? 6_000 : 600));
             EncodedMessage plain = shard.message(queue.topic, queue.id, body, Map.of(PropertyNames.KEYS, key));
+            if (nextValue % 3 == 0) {
+                new UnsafeBuffer(plain.buffer())
+                        .putInt(MessageRecordLayout.SYS_FLAG, SysFlag.TRANSACTION_COMMIT, ByteOrder.BIG_ENDIAN);
+            }
             long[] hashes = {KeyHash.of(queue.topic, key)};
             var message = new EncodedMessage(plain.buffer(), 0, plain.length(), 0, hashes);
             var sent = new ShardFixture.Sent(queueNo(shard.shard().catalog(), queue), message);
@@ -402,6 +410,8 @@ final class RetentionSimulation {
                                 assertThat(new String(record.body(), StandardCharsets.UTF_8))
                                         .isEqualTo(known.body());
                                 assertThat(record.storeTimestamp()).isEqualTo(known.storedMs());
+                                assertThat(FormerPosition.origin(log.reader(), log.queues(), queueNo, record))
+                                        .isEqualTo(known.firstPosition());
                                 movedCount += record.position() == known.firstPosition() ? 0 : 1;
                             }
                             return record.queueOffset() == offset;

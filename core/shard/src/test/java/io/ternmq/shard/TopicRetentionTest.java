@@ -7,23 +7,28 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TopicSelection;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicRetentionTest {
     private static final long MINUTE_MS = 60_000;
@@ -360,40 +366,87 @@ class TopicRetentionTest {
 
         List<Long> offsets = new ArrayList<>();
         List<Long> positions = new ArrayList<>();
-        LogTail tail = new LogTail(new TopicSelection() {
-            @Override
-            public boolean include(String topic) {
-                return topic.equals("events");
-            }
-
-            @Override
-            public Set<String> names() {
-                return Set.of("events");
-            }
-
-            @Override
-            public long version() {
-                return 0;
-            }
+        tail(newTail(), from, record -> {
+            offsets.add(record.queueOffset());
+            positions.add(record.position());
         });
-        try (ReadScratch scratch = new ReadScratch()) {
-            while (from < shard.log().committedPosition()) {
-                from = shard.shard()
-                        .readTail(
-                                tail,
-                                from,
-                                record -> {
-                                    offsets.add(record.queueOffset());
-                                    positions.add(record.position());
-                                },
-                                scratch);
-            }
-        }
 
         assertThat(offsets).containsExactly(3L, 4L, 5L, 6L, 7L);
         assertThat(positions.subList(0, 4))
                 .as("where they were first stored")
                 .allMatch(position -> position < shard.log().startPosition());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void aCommittedMessageIsFoundByItsCommitPositionHoweverOftenItIsMoved(int keyCount) {
+        shard.ask(ShardFixture.put("events", 1, FOREVER));
+        String keys = IntStream.range(0, keyCount).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
+        var half = shard.prepare("events", 0, "paid", Map.of(PropertyNames.KEYS, keys));
+        shard.end(half, Verdict.COMMIT);
+        long halfPosition = half.message(0).position();
+        long committed = shard.read("events", 0, MessageRecord::position).get(0);
+
+        for (int moves = 1; moves <= 8; moves++) {
+            long last = shard.read("events", 0, MessageRecord::position).get(0);
+            moveAll();
+            if (moves % 2 == 0) {
+                disk.kill();
+                if (moves % 4 == 0) {
+                    disk.paths().stream()
+                            .filter(path -> path.startsWith("index/"))
+                            .forEach(disk::lose);
+                }
+                shard.reopenAfterCrash();
+                shard.work();
+            }
+
+            long current = shard.read("events", 0, MessageRecord::position).get(0);
+            assertThat(List.of(halfPosition, committed, last))
+                    .as("after %d moves", moves)
+                    .allMatch(former -> FormerPosition.follow(shard.shard().keys(), former) == current);
+            assertThat(shard.read("events", 0, MessageRecord::preparedTransactionOffset))
+                    .containsExactly(halfPosition);
+            try (ReadScratch scratch = new ReadScratch()) {
+                assertThat(shard.shard().reader().movedKeyHashes(current, scratch))
+                        .hasSize(Math.min(keyCount, 250) + 4);
+            }
+        }
+    }
+
+    @Test
+    void aTailGetsMovedMessagesAtTheirCommitPositionsInTheOrderOfTheCommits() {
+        shard.ask(ShardFixture.put("events", 1, FOREVER));
+        var first = shard.prepare("events", "first");
+        var second = shard.prepare("events", "second");
+        long from = shard.log().endPosition();
+        shard.end(second, Verdict.COMMIT);
+        fill("events", 1);
+        shard.end(first, Verdict.COMMIT);
+        List<Long> committed = shard.read("events", 0, MessageRecord::position);
+
+        for (int moves = 1; moves <= 3; moves++) {
+            moveAll();
+            List<Long> positions = new ArrayList<>();
+            tail(newTail(), from, record -> positions.add(record.position()));
+            assertThat(positions).as("after %d moves", moves).hasSize(3).isEqualTo(committed);
+        }
+    }
+
+    @Test
+    void aTailThatFellBehindGetsACompactedMessageAtItsFirstPosition() {
+        shard.topic("events", 1, "COMPACTION");
+        moveAll();
+        LogTail tail = newTail();
+        long from = tail(tail, 0, record -> {});
+        var sent = shard.send("events", 0, "on", Map.of(PropertyNames.KEYS, "lamp"));
+        shard.work();
+        moveAll();
+
+        List<Long> positions = new ArrayList<>();
+        tail(tail, from, record -> positions.add(record.position()));
+
+        assertThat(positions).containsExactly(sent.message(0).position());
     }
 
     @ParameterizedTest
@@ -422,6 +475,45 @@ class TopicRetentionTest {
         assertThat(shard.tell(ShardFixture.put("state", 1, both)).detail).contains("either retention or compaction");
         assertThat(shard.purge(Names.TIMER_TOPIC).errorCode).isEqualTo(ErrorCode.ILLEGAL);
         assertThat(shard.purge("missing").errorCode).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+    }
+
+    /** Makes retention delete all present segments. */
+    private void moveAll() {
+        long end = shard.log().endPosition();
+        if (shard.shard().catalog().topic("flood") == null) {
+            shard.ask(ShardFixture.put("flood", 1, Map.of("retention.time", "1m")));
+        }
+        fill("flood", 100);
+        shard.run(5 * MINUTE_MS);
+        assertThat(shard.log().startPosition()).isGreaterThan(end);
+    }
+
+    private static LogTail newTail() {
+        return new LogTail(new TopicSelection() {
+            @Override
+            public boolean include(String topic) {
+                return topic.equals("events");
+            }
+
+            @Override
+            public Set<String> names() {
+                return Set.of("events");
+            }
+
+            @Override
+            public long version() {
+                return 0;
+            }
+        });
+    }
+
+    private long tail(LogTail tail, long from, Consumer<MessageRecord> consumer) {
+        try (ReadScratch scratch = new ReadScratch()) {
+            while (from < shard.log().committedPosition()) {
+                from = shard.shard().readTail(tail, from, consumer, scratch);
+            }
+        }
+        return from;
     }
 
     private long logFileBytes() {

@@ -23,6 +23,9 @@ import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TopicRules;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -30,7 +33,9 @@ import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
@@ -38,6 +43,9 @@ import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.tls.ServerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +56,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
@@ -294,6 +303,43 @@ final class MqttFixture implements AutoCloseable {
                 return log.startPosition() >= end;
             });
         }
+    }
+
+    /** Stores a message as another protocol does, which works while MQTT is not served. */
+    void append(String topic, int bodyBytes, int sysFlag) {
+        var host = HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+        MessageFields fields = new MessageFields()
+                .clear()
+                .topic(topic.getBytes(StandardCharsets.UTF_8))
+                .sysFlag(sysFlag)
+                .bornHost(host)
+                .storeHost(host)
+                .body(new UnsafeBuffer(new byte[bodyBytes]), 0, bodyBytes);
+        var encoder = new MessageRecordEncoder();
+        var buffer = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
+        encoder.encode(fields, buffer, 0);
+        int queueNo = Objects.requireNonNull(broker.catalog().topic(topic)).queueNo(0);
+        this.<Boolean>commit(
+                outcome -> new AppendCommand(queueNo, new EncodedMessage(buffer, 0, buffer.capacity(), 0)) {
+                    @Override
+                    protected void onCommitted() {
+                        outcome.onCommitted(true);
+                    }
+
+                    @Override
+                    protected void onRejected(ErrorCode reason, String detail) {}
+                });
+    }
+
+    /** Like {@link #deleteAll}, while MQTT is not served. The topic {@code fill} must exist. */
+    void deleteAllUnserved() {
+        CommitLog log = Objects.requireNonNull(shardLog).log();
+        long end = log.committedPosition();
+        await().atMost(PATIENCE).until(() -> {
+            append("fill", MIB, 0);
+            clock.advance(10_000);
+            return log.startPosition() >= end;
+        });
     }
 
     /** @return how many messages were stored in the topic; -1 when there is none of that name */

@@ -9,6 +9,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.TopicRules;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -115,6 +116,31 @@ class ParkedSessionsTest {
 
         assertThat(resume("first")).containsExactly("all/1", "all/2", "all/3");
         assertThat(resume("second")).containsExactly("all/2", "all/3");
+    }
+
+    @Test
+    void referencesSurviveAlsoIfTheMessageWasMovedBeforeItWasRouted() throws Exception {
+        var fill = new TopicConfig(
+                "fill", 1, 1, Permission.READ | Permission.WRITE, false, Map.of("retention.time", "1s"));
+        server.<Topic>commit(outcome -> StateCommands.putTopic(fill, outcome));
+        for (String topic : List.of("plain", "committed")) {
+            server.<Topic>commit(outcome -> StateCommands.putTopic(TopicConfig.of(topic, 1), outcome));
+        }
+        park("device", "plain/#", "committed/#");
+        server.stopServing();
+        server.append("plain", 0, 0);
+        server.append("committed", 0, SysFlag.TRANSACTION_COMMIT);
+        server.deleteAllUnserved();
+        server.deleteAllUnserved();
+        server.startServing();
+        publish("plain/later");
+        server.deleteAll();
+        server.deleteAll();
+        server.restart();
+
+        assertThat(resume("device"))
+                .containsExactlyInAnyOrder("plain", "committed", "plain/later")
+                .containsSubsequence("plain", "plain/later");
     }
 
     @Test

@@ -6,11 +6,13 @@ import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.log.LogReader;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.QueueWatch;
@@ -49,6 +51,7 @@ final class QueueReads<M extends TailedMessage> {
     private final IntConsumer onAdvanced;
     private final QueueWatch watch;
     private final QueueIndex index;
+    private final LogReader reader;
     private final long initialPosition;
     private final IndexEntries entry = new IndexEntries(1);
     private final Int2ObjectHashMap<TailedTopic> topics = new Int2ObjectHashMap<>();
@@ -79,9 +82,10 @@ final class QueueReads<M extends TailedMessage> {
         this.listener = listener;
         this.onAdvanced = onAdvanced;
         this.index = context.broker().shard().queues();
+        this.reader = context.broker().shard().reader();
         this.watch = new QueueWatch(() -> context.client().replies().add(this::start));
         context.broker().watch(watch);
-        this.initialPosition = context.broker().shard().reader().endPosition();
+        this.initialPosition = reader.endPosition();
     }
 
     /** Returns a request that reads a queue without a filter. The request does not long poll and commits no offset. */
@@ -395,7 +399,7 @@ final class QueueReads<M extends TailedMessage> {
                 run.isComplete = position >= chunk.end(end)
                         || (!run.positions.isEmpty() && position < run.positions.getLong(run.positions.size() - 1));
                 if (!run.isComplete) {
-                    chunk.add(record);
+                    chunk.add(record, FormerPosition.origin(reader, index, run.queueNo, record));
                     run.positions.addLong(position);
                     run.offsets.addLong(offset);
                 }
@@ -470,7 +474,7 @@ final class QueueReads<M extends TailedMessage> {
         public void checkpointAfter(TailedMessage last, AtomicBatch changes) {
             List<CommittedOffset> offsets = new ArrayList<>();
             for (Run run : runs) {
-                int count = run.countBefore(last.location() + 1);
+                int count = run.countBefore(chunk.position(last) + 1);
                 if (count > 0 && topics.get(run.queueNo) == run.topic) {
                     checkpointed.add(run.queueNo);
                     offsets.add(new CommittedOffset(

@@ -7,7 +7,9 @@ import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,10 @@ final class TailChunk<M extends TailedMessage> {
     private final int shard;
     private final TailedMessage.Decoder<M> decoder;
     private final Charge charge;
-    private final Comparator<M> logOrder = Comparator.comparingLong(TailedMessage::location);
+    private final Comparator<M> logOrder = Comparator.comparingLong(this::position);
+
+    /** The current positions of moved messages, by location. */
+    private final Map<Long, Long> movedTo = new HashMap<>();
 
     /** A list until a message does not fit, and from then on a heap. */
     private Collection<M> held = new ArrayList<>();
@@ -41,10 +46,18 @@ final class TailChunk<M extends TailedMessage> {
     }
 
     void add(MessageRecord record) {
+        add(record, record.position());
+    }
+
+    /** @param origin the position for the message's location, which sessions store and later moves must not outdate */
+    void add(MessageRecord record, long origin) {
         if (record.position() >= cutPosition) {
             return;
         }
-        M message = decoder.decode(record, MessageLocation.of(shard, record.position()));
+        M message = decoder.decode(record, MessageLocation.of(shard, origin));
+        if (origin != record.position()) {
+            movedTo.put(message.location(), record.position());
+        }
         int bytes = message.heldBytes();
         held.add(message);
         while (charge.bytes() + bytes > BYTES_MAX || !charge.tryAdd(bytes)) {
@@ -58,12 +71,18 @@ final class TailChunk<M extends TailedMessage> {
                 held = lastFirst;
             }
             M last = lastFirst.remove();
-            cutPosition = MessageLocation.position(last.location());
+            cutPosition = position(last);
             if (last.location() == message.location()) {
                 return;
             }
             charge.add(-last.heldBytes());
         }
+    }
+
+    /** Returns the position at which the message was read. */
+    long position(TailedMessage message) {
+        long origin = MessageLocation.position(message.location());
+        return movedTo.isEmpty() ? origin : movedTo.getOrDefault(message.location(), origin);
     }
 
     /** Returns the messages in the order of the log. */

@@ -4,33 +4,50 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.KeyIndex;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.SysFlag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import org.agrona.collections.LongArrayList;
 
 /**
  * Resolves outdated log positions in clients' message ids. A message gets a new position when it is moved, that is,
  * copied to the end of the log so that it survives retention. The key index then maps both the message's original
  * position and its position before the latest move to the current position.
+ *
+ * <p>The record of a committed transactional message has no field for its commit position, because it holds the half
+ * message's position. Every move therefore passes it on in two more keys: its hash, and the position itself.
  */
 public final class FormerPosition {
     /**
      * Takes the place of the topic name when a position is hashed for the key index. No real topic can have this name.
      */
     private static final String POSITIONS = ":";
-    /** The maximum number of extra key index entries that a message gets when it is moved to a new log position. */
+    /** The number of key index entries that every message leaves free for its former positions. */
     public static final int KEYS_MAX = 2;
+
+    private static final int COMMIT_KEYS = 2;
 
     private FormerPosition() {}
 
     /**
      * Returns the given key hashes plus the hashes of the record's former positions. Call this for a record that is
      * about to be moved to a new log position.
+     *
+     * @param origin the record's {@link #origin}
      */
-    public static long[] with(long[] keyHashes, MessageRecord record) {
-        long[] all = CompactionKey.with(keyHashes, hash(record.position()));
+    public static long[] with(long[] keyHashes, MessageRecord record, long origin) {
+        long[] all = keyHashes;
+        if (isCommitted(record)) {
+            int count = Math.min(keyHashes.length, KeyHashes.COUNT_MAX - COMMIT_KEYS);
+            all = Arrays.copyOf(keyHashes, count + COMMIT_KEYS);
+            all[count] = hash(origin);
+            all[count + 1] = Long.reverse(origin); // spreads like a hash in the key index
+        }
+        all = CompactionKey.with(all, hash(record.position()));
         long first = record.preparedTransactionOffset();
         return first == 0 ? all : CompactionKey.with(all, hash(first));
     }
@@ -42,6 +59,34 @@ public final class FormerPosition {
     public static long first(MessageRecord record) {
         long first = record.preparedTransactionOffset();
         return first == 0 ? record.position() : first;
+    }
+
+    /**
+     * Returns the position at which a message entered its queue. It leads to the message after any number of moves,
+     * and ascends with the offset. It differs from {@link #first} only for a committed transactional message. If such a
+     * message was moved, its log entry is read; if that is corrupt or unreadable, the result is the current position.
+     */
+    public static long origin(LogReader reader, QueueIndex queues, int queueNo, MessageRecord record) {
+        if (record.preparedTransactionOffset() == 0 || record.queueOffset() >= queues.movedEnd(queueNo)) {
+            return record.position();
+        }
+        if (!isCommitted(record)) {
+            return first(record);
+        }
+        try (ReadScratch scratch = new ReadScratch()) { // the caller's holds the record
+            long[] keys = reader.movedKeyHashes(record.position(), scratch);
+            for (int i = keys.length - 1; i > 0; i--) { // from the end, because the sender's keys come first
+                if (keys[i - 1] == hash(Long.reverse(keys[i]))) {
+                    return Long.reverse(keys[i]);
+                }
+            }
+        }
+        return record.position();
+    }
+
+    /** Returns whether the message was sent in a transaction. */
+    public static boolean isCommitted(MessageRecord record) {
+        return (record.sysFlag() & SysFlag.TRANSACTION_MASK) == SysFlag.TRANSACTION_COMMIT;
     }
 
     /** Returns the new position of a moved message, or -1 if unknown. */

@@ -71,6 +71,8 @@ public final class Compaction implements Relocator {
 
     private long retryDeadlineMs;
     private long blockedPosition = -1;
+    /** The transactional messages that the current command has moved. Each may cost the read of a whole log entry. */
+    private int committedCount;
 
     public Compaction(CommitLog log, ShardState state) {
         this(log, state, RETAINED_LIST_BYTES_MAX);
@@ -213,7 +215,8 @@ public final class Compaction implements Relocator {
         RetainedOffsets retained = current.retained();
         long bytes = 0;
         int countMax = movesAll ? RETAINED_COUNT_MAX : COUNT_MAX;
-        for (int i = 0; i < countMax && hasCurrent && bytes < BYTES_MAX; i++) {
+        committedCount = 0;
+        for (int i = 0; i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes < BYTES_MAX; i++) {
             long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
             if (movedBytes < 0) {
                 return;
@@ -279,7 +282,9 @@ public final class Compaction implements Relocator {
 
     private EncodedMessage message(DirectBuffer buffer, int index, int length, int queueNo) {
         record.wrap(buffer, index, length);
-        long[] keyHashes = FormerPosition.with(copier.keyHashes(record), record);
+        committedCount += FormerPosition.isCommitted(record) ? 1 : 0;
+        long origin = FormerPosition.origin(log.reader(), log.queues(), queueNo, record);
+        long[] keyHashes = FormerPosition.with(copier.keyHashes(record), record, origin);
         String key = state.topics().isCompacted(queueNo) ? CompactionKey.of(record) : null;
         if (key != null) {
             keyHashes = CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, key));

@@ -45,7 +45,7 @@ public final class LogTail {
     /** A queue and its first unread offset. */
     private static final class Queue {
         private final int number;
-        /** Whether moved messages count at their original positions; compaction's are old state, not traffic. */
+        /** Whether a read seeks among moved messages; compaction's are old state, not traffic. */
         private final boolean followsMoves;
 
         private long next;
@@ -200,7 +200,6 @@ public final class LogTail {
     }
 
     private static long origin(CommitLog log, Queue queue, MessageRecord message) {
-        long first = FormerPosition.first(message);
-        return first != message.position() && message.queueOffset() < queue.movedEnd(log) ? first : message.position();
+        return FormerPosition.origin(log.reader(), log.queues(), queue.number, message);
     }
 }

@@ -114,7 +114,8 @@ public final class ApplicationMessageCache {
      * Makes messages available while the step runs. Most are sent then, and caching those would only keep them alive for
      * the garbage collector to copy.
      *
-     * @param messages in the order of their locations, and charged by the caller
+     * @param messages charged by the caller, and in the order of their locations; one that is not, because retention
+     *     has moved it, may be missed and is then loaded
      */
     public void lend(List<ApplicationMessage> messages, Runnable step) {
         List<ApplicationMessage> before = lent;
