@@ -121,7 +121,9 @@ class NameEscapingTest {
             }
         }
         assertThat(records).contains(GroupView.TopicProgress.class);
-        assertThat(unmarked).isEmpty();
+        assertThat(unmarked)
+                .as("only an MQTT topic name, which is never escaped")
+                .containsExactly(MqttAdmin.RetainedMessage.class.getName() + ".topic");
     }
 
     private static void collect(Type type, Set<Class<?>> records) {

@@ -195,7 +195,7 @@ public final class MqttBench {
             if (attempt == 6_000) {
                 throw new IOException("TernMQ does not listen on port " + PORT);
             }
-            Thread.sleep(10);
+            Thread.sleep(10); // a starting server sends no notification
         }
     }
 

@@ -131,7 +131,7 @@ final class NacosRegistry implements Registry {
 
     private Response poll(Route route, Map<String, String> parameters) throws IOException, InterruptedException {
         if (hasPolled) {
-            Thread.sleep(POLL.toMillis());
+            Thread.sleep(POLL.toMillis()); // Nacos' HTTP API has no watch
         }
         hasPolled = true;
         return send(GET, route, parameters);

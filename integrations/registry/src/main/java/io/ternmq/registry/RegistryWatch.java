@@ -35,7 +35,7 @@ final class RegistryWatch implements AutoCloseable {
         try {
             while (!isClosed) { // the interrupt alone is not enough, because ZooKeeper's client may consume it
                 poll.run();
-                Thread.sleep(PAUSE_MS);
+                Thread.sleep(PAUSE_MS); // limits the rate if polls return at once
             }
         } catch (InterruptedException closed) {
             return;
