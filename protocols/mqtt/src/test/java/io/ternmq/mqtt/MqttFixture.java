@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.admin.MqttAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.core.ReaderPool;
+import io.ternmq.broker.core.ShardReaders;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.CommitLog;
@@ -83,6 +85,7 @@ final class MqttFixture implements AutoCloseable {
     private final MemoryBudget memory;
     private Shard shard;
     private volatile Broker broker;
+    private ReaderPool readers;
     private @Nullable LocalShard asPeer;
     private @Nullable LocalShard led;
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
@@ -156,7 +159,9 @@ final class MqttFixture implements AutoCloseable {
     }
 
     private Broker broker(Shard opened) {
-        var made = new Broker(opened, new Membership(clock), replies, clock);
+        readers = new ReaderPool();
+        // As in a server: closing finishes accepted reads, whereas the pool alone would drop them without a response.
+        var made = new Broker(opened, new Membership(clock), replies, clock, new ShardReaders(readers));
         made.setLocalReplicas(List.copyOf(copies));
         return made;
     }
@@ -394,6 +399,7 @@ final class MqttFixture implements AutoCloseable {
         nodes.forEach(Node::close);
         nodes.clear();
         broker.close();
+        readers.close();
         shardLog = null;
         shard.close();
     }
