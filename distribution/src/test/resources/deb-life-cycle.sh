@@ -22,6 +22,7 @@ case \$1 in
         $(declare -f unit)
         install -d -o "\$(unit User)" -m 700 "/var/cache/\$(unit CacheDirectory)"
         cd "\$(unit WorkingDirectory)"
+        : >/tmp/server.log # before returning, or the previous start's lines may be read
         setsid setpriv --reuid "\$(unit User)" --regid "\$(unit Group)" --init-groups \\
             env \$(unit Environment) \$(grep -v '^#' /etc/ternmq/environment) \$(unit ExecStart) >/tmp/server.log 2>&1 &
         echo \$! >/tmp/server.pid

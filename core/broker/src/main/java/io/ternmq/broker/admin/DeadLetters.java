@@ -445,7 +445,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     private DeadLetter view(MessageView message, RedriveMarks marks) {
         long position = OffsetMessageId.decode(message.offsetId()).position();
-        Topic topic = shard.catalog().topic(message.topic());
+        Topic topic = shard.broker().catalog().topic(message.topic());
         if (topic != null && marks.aheadCount() > 0) {
             position = firstPosition(topic.queueNo(0), message.offset(), position);
         }

@@ -179,7 +179,7 @@ final class GrpcClients implements AutoCloseable {
 
     /** Works with the official administration client. */
     void administer(Administration work) {
-        var admin = new DefaultMQAdminExt();
+        var admin = new DefaultMQAdminExt(Duration.ofSeconds(30).toMillis());
         admin.setNamesrvAddr(server.address());
         admin.setVipChannelEnabled(false);
         admin.setInstanceName(unique("admin"));

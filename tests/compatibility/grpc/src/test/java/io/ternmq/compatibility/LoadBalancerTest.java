@@ -176,8 +176,8 @@ class LoadBalancerTest {
 
     @AfterAll
     static void stop() throws Exception {
-        for (int i = CLUSTER.size() - 1; i >= 0; i--) {
-            CLUSTER.get(i).close();
+        while (!CLUSTER.isEmpty()) {
+            CLUSTER.remove(CLUSTER.size() - 1).close();
         }
     }
 
