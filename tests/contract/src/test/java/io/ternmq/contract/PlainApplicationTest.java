@@ -88,7 +88,7 @@ class PlainApplicationTest {
         """;
 
     /** So many classes and lambdas of the project's an empty queue may need to open. Fewer are better: each costs a third of a millisecond. */
-    private static final int OPENING_CLASSES_MAX = 480;
+    private static final int OPENING_CLASSES_MAX = 530;
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();

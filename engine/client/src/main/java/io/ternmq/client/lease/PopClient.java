@@ -175,8 +175,7 @@ public final class PopClient {
                 .field("topic", RetryTopics.realTopic(handle.mark(), topic, context.group()))
                 .field("queueId", handle.queueId())
                 .field("extraInfo", handle.encode())
-                .field("offset", handle.offset())
-                .field("bname", handle.broker());
+                .field("offset", handle.offset()); // no bname: a server would take an extension with it for a retry
         return customizer.apply(call).to(serverConnection, response -> {
             if (response.code() != ResponseCode.SUCCESS) {
                 throw AckCall.toException(what, response);

@@ -2,6 +2,7 @@ package io.ternmq.remoting.gateway;
 
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.remoting.body.BatchAcknowledgeBody;
@@ -10,6 +11,7 @@ import io.ternmq.remoting.connection.ShardAddressing;
 import io.ternmq.remoting.route.RouteRequests;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Picks the shard of each request, by the rules of {@link ShardAddressing}. Thread-safe. */
 final class RequestRouter {
@@ -88,7 +90,7 @@ final class RequestRouter {
                 return ofMergedQueue(request, queueId);
             }
         } else {
-            String brokerName = request.get(ShardAddressing.hasShortNames(request) ? "n" : "bname");
+            String brokerName = brokerName(request);
             if (brokerName != null) {
                 return named(brokerName);
             }
@@ -100,6 +102,16 @@ final class RequestRouter {
                     "a broker name, because all shards have this address; use a newer client, or a node's own address");
         }
         return FanOut.isAdminOfAllShards(request.code()) ? ALL_SHARDS : 0;
+    }
+
+    /** TernMQ's client names the broker of a lease change only in the receipt handle. */
+    private static @Nullable String brokerName(RemotingFrame request) {
+        String named = request.get(ShardAddressing.hasShortNames(request) ? "n" : "bname");
+        if (named != null || request.code() != RequestCode.CHANGE_MESSAGE_INVISIBLETIME) {
+            return named;
+        }
+        ReceiptHandle handle = ReceiptHandle.parse(request.getRequired("extraInfo"));
+        return handle == null ? null : handle.broker();
     }
 
     /** Returns whether the first shard's response would pass for the whole server's, and be wrong. */
