@@ -55,7 +55,7 @@ final class MissingLeader {
                 LOG.warn(
                         "This node has found no leader for {} s. Other nodes: {}",
                         MISSING_MS / 1_000,
-                        peerStates(group, own));
+                        peerStates(group, own, RESPONSE_TIMEOUT_MS));
             }
             whileMissing.run();
             sinceMs = clock.time();
@@ -63,9 +63,9 @@ final class MissingLeader {
     }
 
     /** Returns each peer's state, or why it is unreachable. */
-    List<String> peerStates(RaftGroup group, RaftPeerId own) throws IOException {
+    List<String> peerStates(RaftGroup group, RaftPeerId own, long timeoutMs) throws IOException {
         List<String> responses = new ArrayList<>();
-        try (var peers = new Peers(group, identity, RESPONSE_TIMEOUT_MS)) {
+        try (var peers = new Peers(group, identity, timeoutMs)) {
             for (RaftPeer other : Peers.others(group, own)) {
                 responses.add(other.getAddress() + " " + peerState(peers, other));
             }
