@@ -38,7 +38,7 @@ final class NodeGateways implements AutoCloseable {
      * Opens the ports that the settings ask for, if any.
      *
      * @param replicas this node's shards in a cluster; empty without one
-     * @throws io.ternmq.broker.core.CannotListenException if a port is in use
+     * @throws io.ternmq.protocol.net.CannotListenException if a port is in use
      */
     static NodeGateways open(ServerConfig config, NodeRuntime runtime, int brokerPort, List<NodeShard> replicas) {
         var gateways = new NodeGateways();

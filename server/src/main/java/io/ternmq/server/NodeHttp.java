@@ -2,11 +2,11 @@ package io.ternmq.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.net.CannotListenException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -44,7 +44,7 @@ public final class StoreServer implements AutoCloseable {
      *
      * @throws SettingException if a setting is unusable, or does not apply to a database
      * @throws io.ternmq.TernMQException if the database is unreachable, or its schema cannot be upgraded
-     * @throws io.ternmq.broker.core.CannotListenException if a port is in use
+     * @throws io.ternmq.protocol.net.CannotListenException if a port is in use
      */
     public static StoreServer start(ServerConfig config) throws IOException {
         rejectInapplicable(config);

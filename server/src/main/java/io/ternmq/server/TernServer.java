@@ -56,7 +56,7 @@ public final class TernServer implements AutoCloseable {
      * @throws IOException if the data directory is unusable or locked by another process
      * @throws SettingException if a setting refers to a file or address that is missing or unusable
      * @throws io.ternmq.log.LogOpenException if the log cannot be opened without data loss
-     * @throws io.ternmq.broker.core.CannotListenException if a port is in use
+     * @throws io.ternmq.protocol.net.CannotListenException if a port is in use
      */
     public static TernServer start(ServerConfig serverConfig) throws IOException {
         return start(serverConfig, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);

@@ -21,7 +21,7 @@ final class AdapterImportsTest {
             Pattern.compile("^import (?:static )?(io\\.ternmq\\.(?:node|broker|shard|log)\\.[a-z.]*[A-Z]\\w*)");
 
     @ParameterizedTest
-    @CsvSource({"http, 40", "mqtt, 40", "grpc, 40", "remoting, 41"})
+    @CsvSource({"http, 40", "mqtt, 40", "grpc, 40", "remoting, 40"})
     void anAdapterImportsFewCoreTypes(String adapter, int typesMax) throws IOException {
         Set<String> types = new TreeSet<>();
         try (Stream<Path> files = Files.walk(PROTOCOLS.resolve(adapter).resolve("src/main/java"))) {

@@ -239,7 +239,6 @@ class ArchitectureTest {
             "broker.account.Authorizer",
             "broker.account.Principal",
             "broker.admin.AdminErrors",
-            "broker.core.CannotListenException",
             "broker.core.DuplexConnection",
             "broker.core.RateLimitedLog",
             "broker.core.Readers",

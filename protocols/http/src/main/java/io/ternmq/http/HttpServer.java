@@ -2,7 +2,6 @@ package io.ternmq.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.http.api.AdminCallResource;
 import io.ternmq.http.api.AlertResource;
@@ -50,6 +49,7 @@ import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;

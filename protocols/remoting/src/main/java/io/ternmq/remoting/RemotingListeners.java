@@ -1,14 +1,8 @@
 package io.ternmq.remoting;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
-import io.ternmq.broker.core.CannotListenException;
+import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.remoting.connection.RemotingLimits;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The listening sockets of one shard. They accept no connection until a {@link RemotingServer} takes them over. */
 public final class RemotingListeners implements AutoCloseable {
-    private static final int BACKLOG = 1024;
     /** Older clients and admin tools use the VIP channel, whose port is the broker port minus this value. */
     private static final int VIP_PORT_OFFSET = 2;
 
@@ -58,12 +51,11 @@ public final class RemotingListeners implements AutoCloseable {
     }
 
     private void bindAll() {
-        ServerBootstrap bootstrap = bootstrap();
-        brokerPort = bind(bootstrap, settings.brokerPort());
-        bind(bootstrap, brokerPort - VIP_PORT_OFFSET);
+        brokerPort = listen(settings.brokerPort());
+        listen(brokerPort - VIP_PORT_OFFSET);
         nameServerPort = settings.nameServerPort() == 0 ? brokerPort : settings.nameServerPort();
         if (nameServerPort != brokerPort && nameServerPort != brokerPort - VIP_PORT_OFFSET) {
-            bind(bootstrap, nameServerPort);
+            listen(nameServerPort);
         }
     }
 
@@ -102,37 +94,15 @@ public final class RemotingListeners implements AutoCloseable {
                 .toList();
     }
 
-    private ServerBootstrap bootstrap() {
-        RemotingLimits limits = settings.limits();
-        return new ServerBootstrap()
-                .group(loops.group())
-                .channelFactory(loops.serverChannels())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.ALLOCATOR, loops.allocator())
-                .childOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()))
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        Objects.requireNonNull(connections).accept(channel);
-                    }
-                });
-    }
-
     /** Returns the bound port, which is ephemeral if {@code port} is 0. */
-    private int bind(ServerBootstrap bootstrap, int port) {
-        String host = settings.host();
-        ChannelFuture binding =
-                bootstrap.bind(new InetSocketAddress(host, port)).awaitUninterruptibly();
-        if (!binding.isSuccess()) {
-            throw new CannotListenException(host, port, binding.cause());
-        }
-        channels.add(binding.channel());
-        return ((InetSocketAddress) binding.channel().localAddress()).getPort();
+    private int listen(int port) {
+        Channel listener = loops.listen(
+                settings.host(),
+                port,
+                settings.limits().waterMark(),
+                false,
+                channel -> Objects.requireNonNull(connections).accept(channel));
+        channels.add(listener);
+        return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 }

@@ -3,7 +3,6 @@ package io.ternmq.remoting;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.admin.ShardPortAdmin;
@@ -48,7 +47,7 @@ public final class RemotingServer implements AutoCloseable {
         RemotingSettings settings = listeners.settings();
 
         RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
-        RemotingContext access = new RemotingContext(messaging.identity(), messaging);
+        RemotingContext access = new RemotingContext(messaging);
         admissionControl = new AdmissionControl(settings.limits(), messaging);
         NameCache names = new NameCache();
         for (EventLoop loop : listeners.loops().loops()) {
@@ -81,10 +80,9 @@ public final class RemotingServer implements AutoCloseable {
 
     /** Serves a tunnel from a gateway like an accepted connection. Callable from any thread. */
     public void adopt(Channel tunnel) {
-        RemotingLimits limits = listeners.settings().limits();
         tunnel.config()
                 .setAllocator(listeners.loops().allocator())
-                .setWriteBufferWaterMark(new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()));
+                .setWriteBufferWaterMark(listeners.settings().limits().waterMark());
         tunnel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {

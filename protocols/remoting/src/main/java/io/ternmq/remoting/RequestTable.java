@@ -89,7 +89,7 @@ final class RequestTable {
     }
 
     private void leases(RemotingContext context) {
-        add(new PopHandler(context.identity().brokerName()), RequestCode.POP_MESSAGE);
+        add(new PopHandler(context.brokerName()), RequestCode.POP_MESSAGE);
         add(new PopAckHandler(context.messaging().routes()), RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE);
         add(new ChangeInvisibleTimeHandler(context.messaging().routes()), RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
         NotificationHandler notifications = new NotificationHandler();
@@ -115,8 +115,7 @@ final class RequestTable {
     }
 
     private void routes(RemotingContext context) {
-        RouteRequests routes =
-                new RouteRequests(context.identity(), context.messaging().routes());
+        RouteRequests routes = new RouteRequests(context);
         add(routes::route, RequestCode.GET_ROUTEINFO_BY_TOPIC);
         add(routes::cluster, RequestCode.GET_BROKER_CLUSTER_INFO);
         add(Principal::requireRead, routes::topics, RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER);

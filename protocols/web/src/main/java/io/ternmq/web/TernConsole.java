@@ -2,10 +2,10 @@ package io.ternmq.web;
 
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.embedded.EmbeddedNode;
 import io.ternmq.engine.Engine;
 import io.ternmq.http.metrics.ProcessMetrics;
+import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.runtime.EngineMQ;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -29,7 +29,7 @@ public final class WebServer implements AutoCloseable {
     /**
      * Serves an embedded queue. Call once per node. Alerts are evaluated until the node is closed.
      *
-     * @throws io.ternmq.broker.core.CannotListenException if the port is in use
+     * @throws io.ternmq.protocol.net.CannotListenException if the port is in use
      */
     public static WebServer start(WebOptions options, Node node, NodeAdmin admin) {
         LocalShard shard = Objects.requireNonNull(node.router().metadata().local(), "the queue is closed");
@@ -46,7 +46,7 @@ public final class WebServer implements AutoCloseable {
      * Serves a queue in a database.
      *
      * @param engine as {@code EngineMQ.engineOf} returns it
-     * @throws io.ternmq.broker.core.CannotListenException if the port is in use
+     * @throws io.ternmq.protocol.net.CannotListenException if the port is in use
      */
     public static WebServer start(WebOptions options, Engine engine) {
         String name = engine.serverAdmin().shards().get(0);

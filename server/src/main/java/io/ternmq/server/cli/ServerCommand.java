@@ -1,11 +1,11 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.log.LogOpenException;
+import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.server.AdvertisedHostResolver;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;

@@ -4,14 +4,18 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.schedule.ScheduleRequests;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,23 @@ public final class ShardPortAdmin {
 
     /** The audit log's name for a caller of a server without users. */
     private static final String ANONYMOUS = "remoting";
+
+    /**
+     * The admin areas that anyone may use while the server has no users, because RocketMQ's own requests expose them
+     * anyway. If other machines can reach the server, the remaining areas require the HTTP API and its token.
+     */
+    private static final Set<String> OPEN_AREAS = Set.of(
+            "topics",
+            "groups",
+            "members",
+            "offsets",
+            "messages",
+            "deadLetters",
+            "timers",
+            "accounts",
+            "keyValues",
+            "schedules",
+            "audit");
 
     private final NodeAdmin admin;
     private final AdminDispatcher dispatcher;
@@ -44,15 +65,42 @@ public final class ShardPortAdmin {
         return shard.identity().brokerName();
     }
 
-    /** Returns whether the caller may be anyone on the network: there are no users, and other machines can connect. */
-    public boolean isStranger(Principal principal) {
-        return principal.name().isEmpty() && admin.isRemotelyReachable();
+    /**
+     * Executes an encoded {@link ClientAdminCall}.
+     *
+     * @param memory is charged with the encoded response, which the caller must release
+     * @throws RejectedException if the call is malformed, or not allowed on this port
+     */
+    public CompletableFuture<byte[]> call(
+            Principal principal, HostAddress from, byte[] encoded, MemoryLimit.Share memory) {
+        ClientAdminCall call;
+        try {
+            call = ClientAdminCall.parse(encoded);
+        } catch (IllegalArgumentException malformed) {
+            throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(malformed.getMessage()));
+        }
+        String area = call.operation().split("\\.", 2)[0];
+        boolean mayBeAnyone = principal.name().isEmpty() && admin.isRemotelyReachable();
+        if (mayBeAnyone && !call.operation().isEmpty() && !OPEN_AREAS.contains(area)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    area + ": not on this port, since the server has no users and other machines can reach it"
+                            + " (expected: --http with the content of the file http-token as --token, or a user)");
+        }
+        return admin.submit(caller(principal, from, call.who()), server -> {
+            // A small request may have a response of several megabytes, and the client might never read it, so
+            // check the connection's memory first.
+            if (!memory.hasCapacity()) {
+                throw RejectedException.busy();
+            }
+            byte[] response = call.execute(server);
+            memory.hold(response.length);
+            return response;
+        });
     }
 
-    /** @param who names the caller if the server has no users; may be empty */
-    public <T> CompletableFuture<T> submit(
-            Principal principal, HostAddress from, String who, Function<ServerAdmin, T> request) {
-        return admin.submit(caller(principal, from, who), request);
+    public <T> CompletableFuture<T> submit(Principal principal, HostAddress from, Function<ServerAdmin, T> request) {
+        return admin.submit(caller(principal, from, ""), request);
     }
 
     public <T> CompletableFuture<T> diagnose(Principal principal, Function<ShardDiagnostics, T> request) {
@@ -71,7 +119,6 @@ public final class ShardPortAdmin {
         return submit(
                 principal,
                 from,
-                "",
                 server -> encoder.apply(ScheduleRequests.execute(server.schedules(), action, name, fields)));
     }
 

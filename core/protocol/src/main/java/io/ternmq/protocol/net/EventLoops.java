@@ -1,16 +1,24 @@
 package io.ternmq.protocol.net;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The event loops of a node, shared by its protocols and shards. Only their creator closes them.
@@ -28,6 +36,7 @@ public record EventLoops(
     private static final int SMALL_CACHE = 256;
     private static final int NORMAL_CACHE = 64;
     private static final long CLOSE_MS_MAX = 2_000;
+    private static final int BACKLOG = 1024;
 
     public static EventLoops of(EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels) {
         int arenas = loops(group).size() + 1;
@@ -45,6 +54,39 @@ public record EventLoops(
         List<EventLoop> loops = new ArrayList<>();
         group.forEach(loop -> loops.add((EventLoop) loop));
         return loops;
+    }
+
+    /**
+     * Binds a port whose connections run on these loops.
+     *
+     * @param accepts false leaves connections in the backlog until the returned channel is set to auto-read
+     * @param initializer builds the pipeline of each connection
+     * @throws CannotListenException if the port is in use or the address is not local
+     */
+    public Channel listen(
+            String host, int port, WriteBufferWaterMark waterMark, boolean accepts, Consumer<Channel> initializer) {
+        ChannelFuture binding = new ServerBootstrap()
+                .group(group)
+                .channelFactory(serverChannels)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, accepts)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOCATOR, allocator)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        initializer.accept(channel);
+                    }
+                })
+                .bind(new InetSocketAddress(host, port))
+                .awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            throw new CannotListenException(host, port, binding.cause());
+        }
+        return binding.channel();
     }
 
     /**

@@ -31,15 +31,10 @@ public final class AdminExchanges {
 
     /** Runs a request on the whole server. */
     <T> void onServer(Exchange exchange, Function<ServerAdmin, T> request, Consumer<T> next) {
-        onServer(exchange, "", request, next);
-    }
-
-    /** @param who the caller's name for the audit log, used only if the server has no users; may be empty */
-    <T> void onServer(Exchange exchange, String who, Function<ServerAdmin, T> request, Consumer<T> next) {
         then(
                 exchange,
                 admin.submit(
-                        exchange.connection().principal(), exchange.connection().address(), who, request),
+                        exchange.connection().principal(), exchange.connection().address(), request),
                 next);
     }
 

@@ -101,8 +101,7 @@ public final class BrokerRequests {
     }
 
     private void offerWrites(Exchange exchange, RemotingFrame request, boolean offered, String countField) {
-        boolean isThisBroker =
-                request.getRequired("brokerName").equals(context.identity().brokerName());
+        boolean isThisBroker = request.getRequired("brokerName").equals(context.brokerName());
         admin.onShard(
                 exchange,
                 shard -> {

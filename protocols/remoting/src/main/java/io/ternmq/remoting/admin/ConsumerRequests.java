@@ -109,7 +109,7 @@ public final class ConsumerRequests {
         if (member == null || !(member.connection() instanceof DuplexConnection connection)) {
             fail(exchange, ResponseCode.SYSTEM_ERROR, notOnline(group, request), done);
         } else if (messageId != null) {
-            fields.put("brokerName", context.identity().brokerName());
+            fields.put("brokerName", context.brokerName());
             withMessage(exchange, messageId, done, record -> {
                 Completion ofTopic = audited.apply(new MessageRecord()
                         .wrap(new UnsafeBuffer(record), 0, record.length)

@@ -69,7 +69,7 @@ public final class GroupOffsetRequests {
                 }
                 rows.add(JsonObjectBody.of(group.name(), topics));
             }
-            return JsonObjectBody.of("brokerAddr", context.identity().address())
+            return JsonObjectBody.of("brokerAddr", context.address())
                     .with("consumeStatsList", rows)
                     .with("totalDiff", lag)
                     .with("totalInflightDiff", 0);

@@ -118,7 +118,7 @@ public final class GroupRequests {
         String group = request.getRequired("group");
         admin.queryDiagnostics(
                 exchange,
-                shard -> JsonObjectBody.of("brokerAddr", context.identity().address())
+                shard -> JsonObjectBody.of("brokerAddr", context.address())
                         .with("topicList", new TreeSet<>(shard.committedTopics(group))));
     }
 

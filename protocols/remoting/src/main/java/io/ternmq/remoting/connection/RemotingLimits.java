@@ -1,5 +1,6 @@
 package io.ternmq.remoting.connection;
 
+import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.protocol.remoting.WireLimits;
 import io.ternmq.shard.catalog.Rate;
 
@@ -71,6 +72,10 @@ public record RemotingLimits(
         checkAtLeast("outboundBytesMax", outboundBytesMax, 1);
         checkAtLeast("writeLowBytes", writeLowBytes, 1);
         checkAtLeast("writeHighBytes", writeHighBytes, writeLowBytes);
+    }
+
+    public WriteBufferWaterMark waterMark() {
+        return new WriteBufferWaterMark(writeLowBytes, writeHighBytes);
     }
 
     /** Returns the longest read pause for a throttled connection, short enough not to trigger the idle timeout. */

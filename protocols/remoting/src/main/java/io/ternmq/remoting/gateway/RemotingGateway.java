@@ -1,25 +1,18 @@
 package io.ternmq.remoting.gateway;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.connection.AdmissionControl;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsDetector;
-import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +23,6 @@ public final class RemotingGateway implements AutoCloseable {
     public static final String PROTOCOL = "remoting";
 
     private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
-    private static final int BACKLOG = 1024;
 
     private final String host;
     private final EventLoops loops;
@@ -80,36 +72,15 @@ public final class RemotingGateway implements AutoCloseable {
     private void listen(int port, RequestRouter router, ResponseConverter converter, String externalAddress) {
         RemotingLimits limits = admission.limits();
         var context = new GatewayPort(dialer, admission, warnings, router, converter, externalAddress);
-        ChannelFuture binding = new ServerBootstrap()
-                .group(loops.group())
-                .channelFactory(loops.serverChannels())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.ALLOCATOR, loops.allocator())
-                .childOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()))
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel client) {
-                        clients.add(client);
-                        var decoder = new RemotingFrameDecoder(limits.wire(), RemotingLimits.FRAME_BYTES_READ_MAX)
-                                .keepingBytes();
-                        client.pipeline()
-                                .addLast(
-                                        tls.newHandler(false, admission::admitTls),
-                                        decoder,
-                                        new GatewayClientHandler(context, decoder));
-                    }
-                })
-                .bind(new InetSocketAddress(host, port))
-                .awaitUninterruptibly();
-        if (!binding.isSuccess()) {
-            throw new CannotListenException(host, port, binding.cause());
-        }
-        listeners.add(binding.channel());
+        listeners.add(loops.listen(host, port, limits.waterMark(), true, client -> {
+            clients.add(client);
+            var decoder = new RemotingFrameDecoder(limits.wire(), RemotingLimits.FRAME_BYTES_READ_MAX).keepingBytes();
+            client.pipeline()
+                    .addLast(
+                            tls.newHandler(false, admission::admitTls),
+                            decoder,
+                            new GatewayClientHandler(context, decoder));
+        }));
     }
 
     /** Releases the ports and closes all connections. */

@@ -1,6 +1,5 @@
 package io.ternmq.remoting.route;
 
-import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -8,6 +7,7 @@ import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ShardAddressing;
+import io.ternmq.remoting.context.RemotingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +24,12 @@ public final class RouteRequests {
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
 
-    private final ShardIdentity identity;
+    private final RemotingContext context;
     private final TopicRoutes routes;
 
-    public RouteRequests(ShardIdentity identity, TopicRoutes routes) {
-        this.identity = identity;
-        this.routes = routes;
+    public RouteRequests(RemotingContext context) {
+        this.context = context;
+        this.routes = context.messaging().routes();
     }
 
     public void route(Exchange exchange, RemotingFrame request) {
@@ -143,7 +143,7 @@ public final class RouteRequests {
 
     /** Replies go directly to the requester and are not stored, so their topic need not exist. */
     private boolean isReplyTopic(String name) {
-        return name.equals(identity.clusterName() + REPLY_TOPIC_SUFFIX);
+        return name.equals(context.clusterName() + REPLY_TOPIC_SUFFIX);
     }
 
     /**
@@ -151,17 +151,17 @@ public final class RouteRequests {
      * find the brokers on which to create a topic. That route has no more queues than an auto-created topic.
      */
     private boolean isClusterOrBrokerName(String name) {
-        return name.equals(identity.clusterName()) || name.equals(identity.brokerName());
+        return name.equals(context.clusterName()) || name.equals(context.brokerName());
     }
 
     private String ownName(Exchange exchange) {
         return exchange.connection().mergedShardCount() > 0
-                ? ShardAddressing.mergedName(identity.brokerName())
-                : identity.brokerName();
+                ? ShardAddressing.mergedName(context.brokerName())
+                : context.brokerName();
     }
 
     private JsonBody broker(Exchange exchange) {
-        return broker(exchange, ownName(exchange), identity.address(), Map.of());
+        return broker(exchange, ownName(exchange), context.address(), Map.of());
     }
 
     /** A client that came through the external address gets only that address. */
@@ -171,7 +171,7 @@ public final class RouteRequests {
         addresses.put(0, external == null ? address : external);
         return JsonObjectBody.of("brokerAddrs", addresses)
                 .with("brokerName", name)
-                .with("cluster", identity.clusterName())
+                .with("cluster", context.clusterName())
                 .with("enableActingMaster", false);
     }
 
@@ -185,7 +185,7 @@ public final class RouteRequests {
             routes.brokers().forEach((name, address) -> brokers.put(name, broker(exchange, name, address, Map.of())));
         }
         exchange.succeed(JsonObjectBody.of("brokerAddrTable", brokers)
-                .with("clusterAddrTable", Map.of(identity.clusterName(), List.copyOf(brokers.keySet()))));
+                .with("clusterAddrTable", Map.of(context.clusterName(), List.copyOf(brokers.keySet()))));
     }
 
     public void topics(Exchange exchange, RemotingFrame request) {
@@ -193,7 +193,7 @@ public final class RouteRequests {
     }
 
     public void topicsOfCluster(Exchange exchange, RemotingFrame request) {
-        boolean isThisCluster = request.getRequired("cluster").equals(identity.clusterName());
+        boolean isThisCluster = request.getRequired("cluster").equals(context.clusterName());
         list(exchange, isThisCluster ? routes.topicNames() : List.of());
     }
 
@@ -215,7 +215,7 @@ public final class RouteRequests {
 
         exchange.succeed(JsonObjectBody.of(
                         "brokerAddr",
-                        Objects.requireNonNullElse(exchange.connection().externalAddress(), identity.address()))
-                .with("topicList", new TreeSet<>(List.of(identity.clusterName(), identity.brokerName()))));
+                        Objects.requireNonNullElse(exchange.connection().externalAddress(), context.address()))
+                .with("topicList", new TreeSet<>(List.of(context.clusterName(), context.brokerName()))));
     }
 }

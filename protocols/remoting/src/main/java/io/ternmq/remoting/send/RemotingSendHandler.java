@@ -1,6 +1,5 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
@@ -16,12 +15,10 @@ public final class RemotingSendHandler implements RemotingHandler {
     private final String brokerName;
 
     public RemotingSendHandler(RemotingContext context, NameCache names) {
-        ShardIdentity identity = context.identity();
-
         this.producers = new TransactionalProducerRegistrar(context.members());
         this.produceRequest = new RemotingProduceRequest(names);
-        this.ids = new MessageIdWriter(identity.storeHost());
-        this.brokerName = identity.brokerName();
+        this.ids = new MessageIdWriter(context.storeHost());
+        this.brokerName = context.brokerName();
     }
 
     @Override

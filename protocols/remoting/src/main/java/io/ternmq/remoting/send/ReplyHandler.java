@@ -80,7 +80,7 @@ public final class ReplyHandler implements RemotingHandler {
         fields.put("reconsumeTimes", Integer.toString(send.reconsumeTimes()));
         fields.put("unitMode", Boolean.toString(send.unitMode()));
         fields.put("bornHost", exchange.connection().remoteAddress());
-        fields.put("storeHost", context.identity().storeHost().toString());
+        fields.put("storeHost", context.storeHost().toString());
         fields.put("storeTimestamp", Long.toString(nowMs));
         return fields;
     }

@@ -1,4 +1,4 @@
-package io.ternmq.broker.core;
+package io.ternmq.protocol.net;
 
 /** Thrown when the server cannot bind an address. The message gives the address and the cause. */
 public final class CannotListenException extends RuntimeException {
