@@ -64,6 +64,8 @@
   <properties>
     <!-- The long forms of tests; -DexcludedGroups= runs them. -->
     <excludedGroups>soak</excludedGroups>
+    <!-- Set by the profile quick. Modules whose tests start other processes then skip them. -->
+    <quick>false</quick>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -118,11 +120,14 @@
 
     <!-- What checks the code. Error Prone 2.42.0 is the last that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Agrona and Netty reach into these two packages for cheap access to memory. -->
     <jvm.opens>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
+    <!-- JaCoCo's agent; filled by the profile coverage. -->
+    <jvm.coverage></jvm.coverage>
     <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
     <jvm.newer></jvm.newer>
     <lint.newer></lint.newer>
@@ -522,7 +527,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer}</argLine>
+          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
@@ -649,6 +654,38 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Unit tests and the contract of the engines that need no other program. -->
+      <id>quick</id>
+      <properties>
+        <quick>true</quick>
+        <excludedGroups>soak,slow</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Records what the tests execute; tests/summary reports it. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jvm.coverage</propertyName>
+                  <includes>io.ternmq.*</includes>
+                </configuration>
               </execution>
             </executions>
           </plugin>

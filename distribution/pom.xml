@@ -20,6 +20,7 @@
     <deb.maintainer>TernMQ maintainers &lt;maintainers@ternmq.invalid&gt;</deb.maintainer>
     <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <maven.test.skip>${quick}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -200,6 +201,15 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <cyclonedx.skip>true</cyclonedx.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <jdeb.skip>true</jdeb.skip>
+      </properties>
+    </profile>
     <profile>
       <id>run-only</id>
       <activation>

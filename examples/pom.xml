@@ -15,6 +15,7 @@
   <properties>
     <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <maven.test.skip>${quick}</maven.test.skip>
   </properties>
 
   <dependencies>

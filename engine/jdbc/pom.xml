@@ -16,6 +16,8 @@
   <properties>
     <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <!-- Compiled even then: other modules use the fixtures. -->
+    <skipTests>${quick}</skipTests>
   </properties>
 
   <dependencies>

@@ -16,6 +16,7 @@
   <properties>
     <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <maven.test.skip>${quick}</maven.test.skip>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -99,6 +100,8 @@
         <!-- Only tests that ask for it run side by side. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- This module takes longest; with one JVM the build would end on one core. -->
+          <forkCount>2</forkCount>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

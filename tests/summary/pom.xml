@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-test-summary</artifactId>
   <name>TernMQ skipped tests</name>
-  <description>Ends the build with a list of the tests that it skipped.</description>
+  <description>Ends the build with a list of the tests that it skipped and, with -Pcoverage, the coverage.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -21,8 +21,14 @@
     <spring-boot.tests>skipped</spring-boot.tests>
   </properties>
 
-  <!-- Only for the order of the build: these modules have tests that can be skipped. -->
   <dependencies>
+    <dependency>
+      <groupId>org.jacoco</groupId>
+      <artifactId>org.jacoco.report</artifactId>
+      <version>${jacoco.version}</version>
+    </dependency>
+
+    <!-- Only for the order of the build: these modules have tests that can be skipped. -->
     <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-server-tests</artifactId>
@@ -134,6 +140,7 @@
                   <arg file="${project.basedir}/../.."/>
                   <arg value="${build.start}"/>
                   <arg value="${spring-boot.tests}"/>
+                  <arg value="${quick}"/>
                 </java>
               </target>
             </configuration>
@@ -144,6 +151,34 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report-coverage</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <java classname="io.ternmq.tests.summary.Coverage" classpathref="maven.compile.classpath"
+                          fork="true" failonerror="true" taskname="coverage">
+                      <arg file="${project.basedir}/../.."/>
+                      <arg file="${project.build.directory}/coverage"/>
+                    </java>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Active together with the root's profile of this name. -->
       <id>spring-boot</id>

@@ -21,6 +21,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Many processes on a busy machine: what fails once is tried again, and listed under "Flakes". -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <jvm.coverage></jvm.coverage>
   </properties>
 
   <dependencies>
@@ -262,7 +263,7 @@
             <exclude>**/AheadOfTimeTest.java</exclude>
           </excludes>
           <!-- There is no option that TernMQ would need. -->
-          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @{jvm.coverage}</argLine>
           <systemPropertyVariables>
             <!-- The samples' settings are on the class path, and only for them. -->
             <spring.config.name>none</spring.config.name>
@@ -294,4 +295,37 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- As in the root POM, which is not the parent here. -->
+  <profiles>
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jvm.coverage</propertyName>
+                  <includes>io.ternmq.*</includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -28,7 +28,6 @@ class DatabaseRestartTest {
     @ParameterizedTest
     @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void whatHasAReceiptIsThereOnceThoughAnswersWereLost(DatabaseKind kind) {
-        kind.requireTimeForLongTests();
         try (DatabaseServer database = DatabaseServer.own(kind);
                 TernMQ mq = TernMQ.at(database.url()).open()) {
             mq.admin().putTopic("orders", 2);

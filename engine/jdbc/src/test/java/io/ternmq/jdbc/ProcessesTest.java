@@ -26,7 +26,6 @@ class ProcessesTest {
     @ParameterizedTest
     @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void everyOrderIsBookedOnceWhoeverIsKilledOrStandsStill(DatabaseKind kind) throws Exception {
-        kind.requireTimeForLongTests();
         DatabaseServer database = DatabaseServer.shared(kind);
         String url = database.url();
         database.execute(

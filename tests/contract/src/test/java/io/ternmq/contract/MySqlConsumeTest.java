@@ -8,7 +8,6 @@ class MySqlConsumeTest extends ConsumeContract {
 
     @Override
     TernMQBuilder queue() {
-        DatabaseKind.MYSQL.requireTimeForLongTests();
         return DatabaseQueue.of(DatabaseKind.MYSQL, "consume_");
     }
 }

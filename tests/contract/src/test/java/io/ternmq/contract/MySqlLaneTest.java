@@ -7,7 +7,6 @@ import io.ternmq.jdbc.server.DatabaseKind;
 class MySqlLaneTest extends LaneContract {
     @Override
     TernMQBuilder queue() {
-        DatabaseKind.MYSQL.requireTimeForLongTests();
         return DatabaseQueue.of(DatabaseKind.MYSQL, "lane_");
     }
 }

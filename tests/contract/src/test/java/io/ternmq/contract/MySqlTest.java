@@ -8,7 +8,6 @@ class MySqlTest extends MessagingContract {
 
     @Override
     TernMQBuilder queue() {
-        DatabaseKind.MYSQL.requireTimeForLongTests();
         return DatabaseQueue.of(DatabaseKind.MYSQL, "messaging_");
     }
 }

@@ -97,6 +97,7 @@ class ClusterAdministrationTest {
                     "mqtt.enabled=false",
                     "http.port=" + (port - HTTP_PORT_BELOW),
                     "cluster.election-timeout=5s",
+                    "cluster.balance-delay=1s",
                     "cluster.shards=" + BROKERS.size(),
                     "cluster.nodes="
                             + ports.stream().map(one -> "127.0.0.1:" + one).collect(Collectors.joining(","))));

@@ -25,7 +25,6 @@ class DrillTest {
     @ParameterizedTest
     @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void noOrderIsLostOrBookedTwiceWhateverHappensToTheDatabase(DatabaseKind kind) throws Exception {
-        assumeTrue(SECONDS > 0 || kind != DatabaseKind.MYSQL, "MySQL is only in the long drill");
         assumeTrue(DATABASE.isEmpty() || kind.name().equalsIgnoreCase(DATABASE), "only " + DATABASE);
         if (SECONDS == 0) {
             try (Drill drill = new Drill(kind, null, false, SEED)) {

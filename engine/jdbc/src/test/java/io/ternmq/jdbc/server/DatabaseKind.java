@@ -53,18 +53,6 @@ public enum DatabaseKind {
     }
 
     /**
-     * Leaves a test out that takes long, where the variable {@code MYSQL_TESTS} is {@code short}: every build runs it with PostgreSQL and MariaDB, whose
-     * statements MySQL gets, too.
-     *
-     * @throws TestAbortedException for MySQL there
-     */
-    public void requireTimeForLongTests() {
-        if (this == MYSQL && "short".equals(System.getenv("MYSQL_TESTS"))) {
-            throw new TestAbortedException("MYSQL_TESTS is short, and this test of MySQL takes long");
-        }
-    }
-
-    /**
      * Where its programs are.
      *
      * @return a folder

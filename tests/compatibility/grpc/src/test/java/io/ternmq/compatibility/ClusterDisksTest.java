@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Nodes whose disk is full, under messages that are large; run by {@code bench/soak}. */
-@Tag("soak")
+/** Nodes whose disk is full or hangs, under large messages. */
 @Isolated
 class ClusterDisksTest {
     private static final int NODES = 3;
@@ -47,8 +46,9 @@ class ClusterDisksTest {
     }
 
     private void start(int senderCount) throws Exception {
-        network = NodeNetwork.open(NODES);
-        Assumptions.assumeTrue(network.isPresent(), "needs networks and disks of its own");
+        network = NodeNetwork.open(NODES, false);
+        Assumptions.assumeTrue(
+                network.isPresent(), "needs Linux, root and iproute2, for a network and a disk per node");
         nodes = ServerProcess.startCluster(
                 NODES,
                 network.get(),
@@ -92,6 +92,7 @@ class ClusterDisksTest {
 
     /** A follower that cannot write is no part of a majority. */
     @Test
+    @Tag("soak")
     void nothingIsAcknowledgedThatOnlyOneDiskHas() throws Exception {
         start(1);
         awaitMore(SENDS);
@@ -135,6 +136,7 @@ class ClusterDisksTest {
 
     /** With the heap that a server has by default. */
     @Test
+    @Tag("soak")
     void aNodeWhoseDiskWasFullCatchesUpWithLargeMessages() throws Exception {
         start(SENDERS);
         awaitMore(SENDS);

@@ -27,10 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Processes with three shards, run by {@code bench/soak}: other nodes lead each, official clients use all, and a node that dies costs nothing but
- * a pause; also where each shard is on some of the nodes only.
+ * Processes with three shards: each node leads one, official clients use all, and a node failure costs only a pause.
+ * {@code bench/soak} adds a cluster where each shard is on some of the nodes only.
  */
-@Tag("soak")
 @Isolated
 class ClusterShardsTest {
     private static final int NODES = 3;
@@ -84,6 +83,7 @@ class ClusterShardsTest {
     }
 
     @Test
+    @Tag("soak")
     void nodesWithoutAShardHandItsClientsOn() throws Exception {
         nodes = ServerProcess.startCluster(
                 SPREAD_NODES,

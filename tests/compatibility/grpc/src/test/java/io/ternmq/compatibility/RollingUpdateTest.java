@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Restarts every node in turn while official clients send and consume; no send may fail. Run by {@code bench/soak}. With
+ * Restarts every node in turn while official clients send and consume; no send may fail. With
  * {@code -Dternmq.server.before=DISTRIBUTION} the cluster starts on that version, so the restart is an upgrade.
  */
-@Tag("soak")
 @Isolated
 class RollingUpdateTest {
     private static final int NODES = 3;

@@ -15,11 +15,9 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The older official client on a cluster whose leader is killed, as often as {@code -Dternmq.cluster.rounds} says; run by {@code bench/soak}. */
-@Tag("soak")
+/** The older official client on a cluster whose leader is killed, as often as {@code -Dternmq.cluster.rounds} says. */
 class FailoverTest {
     private static final int ROUNDS = Integer.getInteger("ternmq.cluster.rounds", 1);
     private static final Duration LONGEST = Duration.ofMinutes(4);

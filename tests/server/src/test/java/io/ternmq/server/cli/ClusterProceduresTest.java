@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -282,7 +282,7 @@ class ClusterProceduresTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "ternmq.cluster.rounds", matches = "[1-9]\\d*")
+    @Tag("soak")
     void aNodeThatWasPausedForMoreThanAMinuteLeadsAgain() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 1)) {
             cluster.follow(START);

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Kills the leader under ordered traffic of TernMQ's client, HTTP and mosquitto's MQTT clients, and prints how long each was interrupted.
  * Run by {@code bench/soak --cluster}. It fails only where a client waits for a lease or a route refresh, which take 30 s or more.
  */
-@EnabledIfSystemProperty(named = "ternmq.cluster.rounds", matches = "[1-9]\\d*")
+@Tag("soak")
 class ClusterResumeTest {
     private static final Duration STALL = Duration.ofSeconds(20);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -115,7 +115,7 @@ class ClusterResumeTest {
                         http(cluster, shards),
                         "MQTT publish",
                         mqtt(cluster)));
-                for (int round = 0; round < Math.min(SOAK_ROUNDS, 6); round++) {
+                for (int round = 0; round < Math.max(1, Math.min(SOAK_ROUNDS, 6)); round++) {
                     int leader = round % 3 + 1;
                     cluster.transferTo(leader);
                     flows.values().forEach(Flow::settle);

@@ -230,8 +230,13 @@ class MqttDeliveryTest {
 
     @Test
     void whenNothingMoreCanBeRetainedWillsAndQos0StillReachSubscribers(@TempDir Path data) throws Exception {
-        try (var server =
-                ServerFixture.start(data, "flush.mode=async", "grpc.enabled=false", "memory.budget-size=8MiB")) {
+        try (var server = ServerFixture.start(
+                data,
+                "flush.mode=async",
+                "grpc.enabled=false",
+                "memory.budget-size=8MiB",
+                "mqtt.retained-max=500",
+                "mqtt.receive-max=65535")) {
             int small = port(server);
             MqttSocket sender = client(small, "sender", PERSISTENT);
             int[] retainedCount = {0};
@@ -241,7 +246,7 @@ class MqttDeliveryTest {
                                 .read()
                                 .rejection();
                     }))
-                    .contains("0x97", "memory.budget-size");
+                    .contains("0x97", "mqtt.retained-max");
             MqttSocket reader = client(small, "reader", NONE).subscribed(0, "state/new/#");
 
             sender.publish("state/new/value", bytes("value"), 0, true).flush();

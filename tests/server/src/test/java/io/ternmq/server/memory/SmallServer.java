@@ -51,6 +51,8 @@ final class SmallServer implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", // a quarter of a start
                 "-Dio.netty.leakDetection.level=disabled",
                 "-Dio.netty.tryReflectionSetAccessible=true",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",

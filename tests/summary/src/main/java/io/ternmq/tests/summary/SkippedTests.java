@@ -23,11 +23,17 @@ public final class SkippedTests {
 
     private SkippedTests() {}
 
-    /** @param args the checkout, the start of the build, and {@code skipped} if the Spring Boot modules were left out */
+    /**
+     * @param args the checkout; the start of the build; {@code skipped} if the Spring Boot modules were left out; and
+     *     whether the build is a quick one
+     */
     public static void main(String[] args) throws IOException {
         List<String> lines = new ArrayList<>(describe(Path.of(args[0]), Instant.parse(args[1])));
         if (args[2].equals("skipped")) {
             lines.add("All tests of the Spring Boot starter: maven.repo.local is set; add -Pspring-boot to run them");
+        }
+        if (Boolean.parseBoolean(args[3])) {
+            lines.add("All tests that are slow or start other processes: leave out -Pquick to run them");
         }
         System.out.println(lines.isEmpty() ? "No test was skipped." : String.join("\n", lines));
     }
