@@ -2,6 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.NodeConfig;
+import io.ternmq.server.PortList;
+import io.ternmq.server.ServerSetting;
 import io.ternmq.server.Version;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -30,6 +32,13 @@ final class NodeBanner {
         if (ports.get(HTTP) > 0) {
             lines.append("  HTTP      http://").append(at(ports.get(HTTP))).append("/\n");
         }
+        if (!mqttAddresses().isEmpty()) {
+            lines.append("  MQTT      ")
+                    .append(String.join(", ", mqttAddresses()))
+                    .append('\n');
+        } else if (config.settings().get(ServerSetting.MQTT_ENABLED)) {
+            lines.append("  MQTT      only on the leader; with a fixed mqtt.port, such as 1883, on every node\n");
+        }
         return lines.append("  data      ").append(dataDirectory()).toString();
     }
 
@@ -46,8 +55,17 @@ final class NodeBanner {
         if (ports.get(HTTP) > 0) {
             fields.put("http", at(ports.get(HTTP)));
         }
+        mqttAddresses().stream().findFirst().ifPresent(address -> fields.put("mqtt", address));
         fields.put("data", dataDirectory().toString());
         return JsonText.line(fields);
+    }
+
+    /** Returns the MQTT addresses at which this node listens even as a follower. */
+    private List<String> mqttAddresses() {
+        PortList mqtt = config.settings().get(ServerSetting.MQTT_PORTS);
+        return config.settings().get(ServerSetting.MQTT_ENABLED) && !mqtt.allowsFallback()
+                ? mqtt.ports().stream().filter(port -> port > 0).map(this::at).toList()
+                : List.of();
     }
 
     private String at(int port) {
