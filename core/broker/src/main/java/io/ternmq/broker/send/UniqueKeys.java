@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -16,11 +17,16 @@ import java.util.concurrent.ThreadLocalRandom;
  * One instance per thread.
  */
 public final class UniqueKeys {
+    /** The length of a key, in ASCII characters. */
+    public static final int LENGTH = 32;
+
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final int COUNTER_CHARS = 4;
+    private static final int DIGIT_BITS = 4;
 
-    private final String random = HEX.toHexDigits(ThreadLocalRandom.current().nextLong())
-            + HEX.toHexDigits((short) ThreadLocalRandom.current().nextInt());
+    private final byte[] random = (HEX.toHexDigits(ThreadLocalRandom.current().nextLong())
+                    + HEX.toHexDigits((short) ThreadLocalRandom.current().nextInt()))
+            .getBytes(StandardCharsets.US_ASCII);
     private long monthMs;
     private long nextMonthMs;
     private short counter;
@@ -39,6 +45,13 @@ public final class UniqueKeys {
     }
 
     public String next(long nowMs) {
+        byte[] key = new byte[LENGTH];
+        next(nowMs, key, 0);
+        return new String(key, StandardCharsets.US_ASCII);
+    }
+
+    /** Writes the next key at the index. */
+    public void next(long nowMs, byte[] to, int index) {
         if (nowMs < monthMs || nowMs >= nextMonthMs) {
             ZonedDateTime month = Instant.ofEpochMilli(nowMs)
                     .atZone(ZoneId.systemDefault())
@@ -47,6 +60,10 @@ public final class UniqueKeys {
             monthMs = month.toInstant().toEpochMilli();
             nextMonthMs = month.plusMonths(1).toInstant().toEpochMilli();
         }
-        return random + HEX.toHexDigits((int) (nowMs - monthMs)) + HEX.toHexDigits(counter++);
+        System.arraycopy(random, 0, to, index, random.length);
+        long digits = (nowMs - monthMs) << Short.SIZE | Short.toUnsignedInt(counter++);
+        for (int i = LENGTH - 1; i >= random.length; i--, digits >>>= DIGIT_BITS) {
+            to[index + i] = (byte) HEX.toLowHexDigit((int) digits);
+        }
     }
 }

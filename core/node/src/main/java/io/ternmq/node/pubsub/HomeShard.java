@@ -26,6 +26,7 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -202,8 +203,16 @@ final class HomeShard {
         }
         producing.send(
                 new PublishingClient(client, publication.bornHost()),
-                new PublicationRequest(catalog, publication, alongside),
+                new PublicationRequest(catalog, publication, List.of(publication.payload()), alongside),
                 appended);
+    }
+
+    /** Stores one message for each payload. For the metadata shard, whose writes need no epoch. */
+    void appendAll(Client client, Publication common, List<byte[]> payloads, Callback<HomeChange.HomeResult> callback) {
+        producing.send(
+                new PublishingClient(client, common.bornHost()),
+                new PublicationRequest(catalog, common, payloads, AppendRule.NONE),
+                new Appended(callback));
     }
 
     private void retain(HomeChange.AppendMessage append, AtomicBatch batch, Appended appended) {

@@ -10,18 +10,47 @@ import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** A publication as a send to one shard. All messages of one name go to the same queue, which keeps their order. */
-record PublicationRequest(Catalog catalog, Publication publication, AppendRule alongside) implements ProduceRequest {
+/**
+ * A publication, or several that differ only in their payloads, as a send to one shard. All messages of one name go to
+ * the same queue, which keeps their order.
+ */
+final class PublicationRequest implements ProduceRequest {
     /**
      * The queue count of an auto-created topic. Enough for consumers of other protocols to share the load, yet cheap
      * if every device has its own topic.
      */
     static final int QUEUES_OF_NEW_TOPIC = 4;
 
+    private static final String KEY_PLACEHOLDER = "0".repeat(UniqueKeys.LENGTH);
     private static final ThreadLocal<UniqueKeys> UNIQUE_KEYS = ThreadLocal.withInitial(UniqueKeys::new);
+
+    private final Catalog catalog;
+    private final Publication publication;
+    private final List<byte[]> payloads;
+    private final AppendRule alongside;
+    private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
+
+    /** The encoded properties, which end with the unique key and one separator. */
+    private byte @Nullable [] encoded;
+
+    private int nextIndex;
+
+    PublicationRequest(Catalog catalog, Publication publication, List<byte[]> payloads, AppendRule alongside) {
+        this.catalog = catalog;
+        this.publication = publication;
+        this.payloads = payloads;
+        this.alongside = alongside;
+    }
+
+    @Override
+    public AppendRule alongside() {
+        return alongside;
+    }
 
     @Override
     public String topic() {
@@ -42,27 +71,40 @@ record PublicationRequest(Catalog catalog, Publication publication, AppendRule a
 
     @Override
     public int count() {
-        return 1;
+        return payloads.size();
     }
 
     @Override
     public long contentBytes() {
-        return publication.payload().length;
+        long bytes = (long) payloads.size() * encodedProperties().length;
+        for (byte[] payload : payloads) {
+            bytes += payload.length;
+        }
+        return bytes;
     }
 
     @Override
     public void next(MessageFields message) {
-        Map<String, String> properties = publication.properties();
-        Topic topic = catalog.topic(topic());
-        if (topic != null && topic.isCompacted()) { // Compaction then keeps the latest message of each name.
-            properties = new LinkedHashMap<>(properties);
-            properties.put(PropertyNames.KEYS, publication.name());
-        }
+        byte[] properties = encodedProperties();
         // Without a key, the send would parse and format the properties a second time.
-        byte[] all = MessageProperties.format(properties, UNIQUE_KEYS.get().next(publication.bornMs()));
+        UNIQUE_KEYS.get().next(publication.bornMs(), properties, properties.length - 1 - UniqueKeys.LENGTH);
+        body.wrap(payloads.get(nextIndex++));
         message.bornTimestamp(publication.bornMs())
-                .body(new UnsafeBuffer(publication.payload()), 0, publication.payload().length)
-                .properties(all);
+                .body(body, 0, body.capacity())
+                .properties(properties);
+    }
+
+    private byte[] encodedProperties() {
+        if (encoded == null) {
+            Map<String, String> properties = publication.properties();
+            Topic topic = catalog.topic(topic());
+            if (topic != null && topic.isCompacted()) { // Compaction then keeps the latest message of each name.
+                properties = new LinkedHashMap<>(properties);
+                properties.put(PropertyNames.KEYS, publication.name());
+            }
+            encoded = MessageProperties.format(properties, KEY_PLACEHOLDER);
+        }
+        return encoded;
     }
 
     @Override

@@ -120,7 +120,7 @@ public final class Publisher {
             Callback<Published> callback) {
         String clientId = isWill ? "" : publisherId;
         try {
-            user.requirePublish(TopicName.of(publication.name()).topic(), publication.name(), publisherId);
+            requirePermission(user, publisherId, publication);
         } catch (RejectedException denied) {
             callback.onRejected(denied);
             return;
@@ -134,6 +134,30 @@ public final class Publisher {
         } else {
             append(topic, clientId, publication, isNew, callback);
         }
+    }
+
+    private static void requirePermission(Principal user, String publisherId, Publication publication) {
+        user.requirePublish(TopicName.of(publication.name()).topic(), publication.name(), publisherId);
+    }
+
+    /**
+     * Returns an empty batch for publications that differ from this one only in their payloads, or null if each must be
+     * {@linkplain #publish published}, if only to be rejected. Submit it in the same turn of the event loop.
+     *
+     * @param common neither retains nor has a receipt
+     */
+    public @Nullable PublicationBatch newBatch(Principal user, String publisherId, Publication common) {
+        Topic topic = context.catalog().topic(common.topic());
+        if (topic == null || topic.isCompacted() || home(topic, common.name()) > 0) {
+            return null;
+        }
+        try {
+            requirePermission(user, publisherId, common);
+        } catch (RejectedException denied) {
+            return null;
+        }
+        return new PublicationBatch(
+                metadata, context.client(), common, context.broker().shard().limits());
     }
 
     private void append(

@@ -271,6 +271,11 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
+    /** Returns whether a packet that has just been decoded must be dropped, because an earlier one was rejected. */
+    boolean isStopped() {
+        return isEnded || isSuspended;
+    }
+
     /** Returns whether packet processing is paused. */
     boolean isPaused() {
         return isSuspended || isThrottled || (writer.hasTooManyUnreadReplies() && channel.isActive());
@@ -284,8 +289,8 @@ final class MqttConnection implements SessionConnection {
     }
 
     @Override
-    public boolean publish(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
-        long nowMs = mqttConnections.pubSub().nowMs();
+    public boolean publish(
+            MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
         long secondsLeft = message.secondsLeft(nowMs);
         // Expiry applies only until delivery has begun. Other protocols can name a topic $SYS, but not speak for the
         // server.

@@ -23,7 +23,10 @@ final class PacketHandler {
      * @throws PacketRejection after which the connection must be closed
      */
     void handle(ClientPacket packet, long heapBytes) {
-        client.markActive();
+        boolean mayJoinBatch = packet instanceof ClientPacket.Publish;
+        if (!mayJoinBatch && publishes.flush() && client.isStopped()) {
+            return;
+        }
         if (packet instanceof ClientPacket.Connect connect) {
             hasSessionExpiry = connect.expiryS() > 0;
             client.suspend(heapBytes);
@@ -46,6 +49,11 @@ final class PacketHandler {
         } else {
             client.reply(Packets.pingResponse());
         }
+    }
+
+    /** Submits the messages that are held back for a batch. Returns whether there were any. */
+    boolean flush() {
+        return publishes.flush();
     }
 
     private void replied(MqttSession session, ClientPacket.Reply reply) {

@@ -12,6 +12,7 @@ record PacketInput(ByteBuf bytes) {
     private static final int DIGITS_MAX = 4;
     private static final int DIGIT_BITS = 7;
     private static final int DIGIT_MASK = 0x7F;
+    private static final int REPLACEMENT = 0xFFFD;
 
     boolean hasMore() {
         return bytes.isReadable();
@@ -48,10 +49,12 @@ record PacketInput(ByteBuf bytes) {
 
     String text(String field) {
         int length = twoBytes(field);
-        if (!ByteBufUtil.isText(require(length, field), bytes.readerIndex(), length, StandardCharsets.UTF_8)) {
+        int index = bytes.readerIndex();
+        String text = new String(copy(length, field), StandardCharsets.UTF_8);
+        // Decoding replaces malformed bytes with U+FFFD, which may also have been sent.
+        if (text.indexOf(REPLACEMENT) >= 0 && !ByteBufUtil.isText(bytes, index, length, StandardCharsets.UTF_8)) {
             throw PacketRejection.malformed(field + ": malformed (expected: UTF-8)");
         }
-        String text = bytes.readCharSequence(length, StandardCharsets.UTF_8).toString();
         if (text.indexOf(0) >= 0) {
             throw PacketRejection.malformed(field + ": contains U+0000");
         }

@@ -118,7 +118,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         isReading = true;
         boolean isPaused = true;
         try {
-            isPaused = handleBuffered();
+            isPaused = handleBurst();
         } catch (PacketRejection rejection) {
             client.setOptions(decoder.options());
             client.reject(rejection.reason(), rejection.detail());
@@ -141,11 +141,25 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Like {@link #handleBuffered}, and leaves no message held back, even after a bad packet. */
+    private boolean handleBurst() {
+        try {
+            boolean isPaused;
+            do {
+                isPaused = handleBuffered();
+            } while (handler.flush()); // A batch that is rejected at once may end the pause.
+            return isPaused;
+        } finally {
+            boolean unused = handler.flush();
+        }
+    }
+
     /**
      * Handles the buffered packets. Returns true if handling stopped because of back-pressure, and false if more bytes
      * are needed.
      */
     private boolean handleBuffered() {
+        boolean isFirst = true;
         while (client.isOpen() && !client.isPaused()) {
             if (!buffer.isReadable()) {
                 return false;
@@ -169,6 +183,10 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             mqttConnections.traffic().packetReceived(header.packetBytes());
             ClientPacket packet = decoder.decode(buffer.readSlice(header.packetBytes()));
             client.setOptions(decoder.options());
+            if (isFirst) {
+                isFirst = false;
+                client.markActive();
+            }
             handler.handle(packet, header.heapBytes());
         }
         return true;

@@ -4,10 +4,13 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.node.pubsub.PublicationBatch;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,11 @@ final class PublishHandler {
 
     private int openQos1Count;
 
+    /** The last message that was submitted since {@link #flush}, if later ones may follow it in a batch. */
+    private @Nullable PublishContent previous;
+
+    private @Nullable OpenBatch batch;
+
     PublishHandler(MqttConnections mqttConnections, MqttConnection client) {
         this.mqttConnections = mqttConnections;
         this.client = client;
@@ -51,11 +59,19 @@ final class PublishHandler {
             sent = sent.to(client.aliases().resolve(packet.alias(), sent.topic(), aliasesMax), 0);
         }
         countTowardReceiveMaximum(sent.qos(), packet.packetId());
+        OpenBatch joined = join(session, sent);
+        if (client.isStopped()) {
+            return;
+        }
         mqttConnections.traffic().publishReceived(sent.payload().length);
         client.presence().published(session);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = new Acknowledgement(sent.qos(), packet.packetId(), heapBytes);
         acknowledgements.add(acknowledgement);
+        if (joined != null) {
+            joined.waiting.add(acknowledgement);
+            return;
+        }
         if (SysTopics.isBridgeState(client.id(), sent)) {
             mqttConnections.sys().setBridgeState(sent);
             acknowledgement.onSuccess(true);
@@ -69,6 +85,63 @@ final class PublishHandler {
             return;
         }
         store(session, content, acknowledgement);
+        previous = content.topic().equals(sent.topic()) ? sent : null;
+    }
+
+    /**
+     * Adds the message to a batch if it differs from the previous one only in its payload. Otherwise submits the open
+     * batch, which the message must not overtake, and returns null.
+     */
+    private @Nullable OpenBatch join(MqttSession session, PublishContent content) {
+        boolean repeats = previous != null && content.mayShareBatchWith(previous);
+        if (repeats && batch != null && batch.messages.tryAdd(content.payload())) {
+            return batch;
+        }
+        if ((flush() && client.isStopped()) || !repeats) {
+            return null;
+        }
+        PublicationBatch opened = mqttConnections.publishing().newBatch(sender(session), content);
+        if (opened != null && opened.tryAdd(content.payload())) {
+            previous = content;
+            batch = new OpenBatch(opened, new ArrayList<>());
+        }
+        return batch;
+    }
+
+    /**
+     * Submits the open batch, and returns whether there was one. Call before any other packet is handled, and when no
+     * more packets can be handled.
+     */
+    boolean flush() {
+        OpenBatch full = batch;
+        batch = null;
+        previous = null;
+        if (full != null) {
+            full.messages.submit(full);
+        }
+        return full != null;
+    }
+
+    /** Messages that are stored together, with their acknowledgements. */
+    private record OpenBatch(PublicationBatch messages, List<Acknowledgement> waiting) implements Callback<Boolean> {
+        @Override
+        public void onSuccess(Boolean stored) {
+            waiting.forEach(each -> each.onSuccess(stored));
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            waiting.forEach(each -> each.onRejected(rejection));
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            waiting.forEach(each -> each.onUnknown(detail));
+        }
+    }
+
+    private PublishService.Sender sender(MqttSession session) {
+        return new PublishService.Sender(client.id(), session, client.principal(), client.address());
     }
 
     private void countTowardReceiveMaximum(int qos, int packetId) {
@@ -97,13 +170,7 @@ final class PublishHandler {
         if (exactlyOnceId != 0) {
             storingIds.add(exactlyOnceId);
         }
-        mqttConnections
-                .publishing()
-                .publish(
-                        new PublishService.Sender(client.id(), session, client.principal(), client.address()),
-                        content,
-                        exactlyOnceId,
-                        acknowledgement);
+        mqttConnections.publishing().publish(sender(session), content, exactlyOnceId, acknowledgement);
     }
 
     /** The response to one PUBLISH. It is sent once the responses to all earlier ones have been sent. */

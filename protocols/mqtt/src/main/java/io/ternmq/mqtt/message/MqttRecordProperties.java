@@ -40,7 +40,7 @@ final class MqttRecordProperties {
     private static final String ESCAPED = "_ESCAPED";
 
     private static final long EXPIRY_S_MAX = 0xFFFF_FFFFL;
-    private static final char ENTRY_SEPARATOR = 2;
+    static final char ENTRY_SEPARATOR = 2;
 
     private MqttRecordProperties() {}
 

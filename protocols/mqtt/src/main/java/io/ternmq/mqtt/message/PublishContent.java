@@ -28,6 +28,15 @@ public record PublishContent(
         return new PublishContent(newTopic, payload, qos, isRetained, properties, newDelayMs);
     }
 
+    /** Returns whether both differ only in their payloads, and need nothing stored besides their records. */
+    public boolean mayShareBatchWith(PublishContent other) {
+        return qos == other.qos && topic.equals(other.topic) && isPlain() && other.isPlain();
+    }
+
+    private boolean isPlain() {
+        return qos <= 1 && !isRetained && delayMs == 0 && properties.isEmpty();
+    }
+
     /** Returns the estimated heap size. */
     public long heapBytes() {
         return OBJECT_BYTES + (long) payload.length + (long) Character.BYTES * topic.length() + properties.heapBytes();

@@ -32,6 +32,15 @@ public record PublishProperties(
         return text.indexOf('+') < 0 && text.indexOf('#') < 0;
     }
 
+    boolean isEmpty() {
+        return payloadFormat == ABSENT
+                && expiryS == ABSENT
+                && contentType == null
+                && responseTopic == null
+                && correlationData == null
+                && userProperties.isEmpty();
+    }
+
     long heapBytes() {
         long bytes = heapBytes(contentType)
                 + heapBytes(responseTopic)

@@ -6,6 +6,7 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.message.TailDecoder;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.LogTailers;
@@ -96,8 +97,7 @@ public final class MqttSessions {
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.tailers = pubSub.tail(
-                (record, location) -> ApplicationMessage.at(record, location, pubSub.mapping()),
-                new SubscriptionRouter(context, subscriptions, this::parked));
+                new TailDecoder(pubSub.mapping()), new SubscriptionRouter(context, subscriptions, this::parked));
         this.parked = new ParkedSessions(context, tailers);
         this.parking = new SessionParking(context, this, parked);
         pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);

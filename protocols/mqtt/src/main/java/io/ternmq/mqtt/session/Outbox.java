@@ -42,6 +42,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private long deliveryBytes;
     private long chargedBytes;
     private int nextPacketId = SessionQueue.PACKET_IDS + 1;
+
+    /** The time of the current {@link #pump}, which is read when first needed; 0 until then. */
+    private long pumpMs;
+
     private boolean isLoading;
     private int searchedSlices;
     private boolean isSearchPaused;
@@ -129,6 +133,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         isPumping = true;
         searchedSlices = 0;
+        pumpMs = 0;
         try {
             while (needsPump && !isClosed && sessionConnection.isReady()) {
                 needsPump = false;
@@ -144,6 +149,13 @@ final class Outbox implements ApplicationMessageCache.Loader {
         shrink();
         charge();
         sessionConnection.flush();
+    }
+
+    private long pumpMs() {
+        if (pumpMs == 0) {
+            pumpMs = context.pubSub().nowMs();
+        }
+        return pumpMs;
     }
 
     boolean hasWaiting() {
@@ -255,8 +267,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
                         mqttDelivery.group())) {
             return Outcome.DENIED;
         }
-        if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate)) {
-            return message.secondsLeft(context.pubSub().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
+        if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate, pumpMs())) {
+            return message.secondsLeft(pumpMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
         }
         if (packetId == 0) {
             return Outcome.FINISHED;
@@ -266,7 +278,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     private void awaitAcknowledgement(MqttDelivery mqttDelivery, int packetId, boolean isReceived) {
-        mqttDelivery.sinceMs(context.pubSub().nowMs());
+        mqttDelivery.sinceMs(pumpMs());
         sent.put(packetId, new Sent(mqttDelivery, isReceived));
         largestCount = Math.max(largestCount, sent.size());
         deliveryBytes += mqttDelivery.heapBytes();

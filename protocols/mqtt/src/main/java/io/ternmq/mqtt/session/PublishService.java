@@ -6,6 +6,7 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.Publication;
+import io.ternmq.node.pubsub.PublicationBatch;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.RejectedException;
@@ -104,16 +105,8 @@ public final class PublishService {
     private void store(Sender from, PublishContent content, int packetId, boolean retains, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
         SessionQueue sessionQueue = mqttSession == null ? null : mqttSession.queue();
-        TopicName target = place(content.topic());
-        Publication publication = new Publication(
-                content.topic(),
-                target.topic(),
-                content.payload(),
-                content.recordProperties(target, from.clientId()),
-                retains,
-                packetId > 0 && sessionQueue != null ? Receipts.key(sessionQueue, packetId) : null,
-                from.address(),
-                pubSub.nowMs());
+        String receipt = packetId > 0 && sessionQueue != null ? Receipts.key(sessionQueue, packetId) : null;
+        Publication publication = publication(from, content, retains, receipt);
         pubSub.publisher()
                 .publish(
                         from.user(),
@@ -130,6 +123,27 @@ public final class PublishService {
                             }
                             callback.onSuccess(true);
                         }));
+    }
+
+    /**
+     * Returns an empty batch for messages that {@linkplain PublishContent#mayShareBatchWith may share one} with this
+     * message, or null if they must be published one by one.
+     */
+    public @Nullable PublicationBatch newBatch(Sender from, PublishContent content) {
+        return pubSub.publisher().newBatch(from.user(), from.clientId(), publication(from, content, false, null));
+    }
+
+    private Publication publication(Sender from, PublishContent content, boolean retains, @Nullable String receipt) {
+        TopicName target = place(content.topic());
+        return new Publication(
+                content.topic(),
+                target.topic(),
+                content.payload(),
+                content.recordProperties(target, from.clientId()),
+                retains,
+                receipt,
+                from.address(),
+                pubSub.nowMs());
     }
 
     private TopicName place(String name) {

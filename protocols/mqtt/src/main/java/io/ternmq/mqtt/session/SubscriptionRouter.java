@@ -62,8 +62,17 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     public void onMessages(TailSource from, List<ApplicationMessage> messages, Runnable next) {
         // Look up the topic ids now, because routing may pause, and a topic may be deleted and recreated during the
         // pause.
-        int[] topicIds = messages.stream().mapToInt(context.topicIds()::of).toArray();
+        int[] topicIds = new int[messages.size()];
+        for (int i = 0; i < topicIds.length; i++) {
+            topicIds[i] = isLikePrevious(messages, i)
+                    ? topicIds[i - 1]
+                    : context.topicIds().of(messages.get(i));
+        }
         route(from, messages, topicIds, 0, next);
+    }
+
+    private static boolean isLikePrevious(List<ApplicationMessage> messages, int index) {
+        return index > 0 && messages.get(index).sharesEnvelopeWith(messages.get(index - 1));
     }
 
     private void route(TailSource from, List<ApplicationMessage> messages, int[] topicIds, int begin, Runnable next) {
@@ -81,9 +90,13 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         long bytes = 0;
         long newReferenceBytes = 0;
         int at = begin;
+        Map<MqttSession, SubscriptionMatch> matches = Map.of();
         while (at < messages.size() && bytes < TURN_BYTES_MAX && newReferenceBytes < REFERENCES_BYTES_MAX) {
             int topicId = topicIds[at];
+            // Subscriptions do not change during a turn, and an outbox checks permissions again.
+            boolean needsMatching = at == begin || !isLikePrevious(messages, at);
             ApplicationMessage message = messages.get(at++);
+            matches = needsMatching ? matches(message) : matches;
             long bytesBefore = bytes;
             if (message.qos() > 0 && parkedSessions.isUsed()) {
                 long[] keys = parkedSessions.keys(message);
@@ -98,8 +111,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                             + 16L * keys.length;
                 }
             }
-            for (Map.Entry<MqttSession, SubscriptionMatch> match :
-                    matches(message).entrySet()) {
+            for (Map.Entry<MqttSession, SubscriptionMatch> match : matches.entrySet()) {
                 MqttSession mqttSession = match.getKey();
                 MqttDelivery mqttDelivery =
                         match.getValue().delivery(message.location(), topicId, message.qos(), message.isRetained());
@@ -109,7 +121,9 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                     newReferenceBytes += REFERENCE_HEAP_BYTES + 2L * Integer.BYTES * mqttDelivery.identifiers().length;
                 } else {
                     mqttSession.deliver(mqttDelivery, nowMs);
-                    touched.add(mqttSession);
+                    if (needsMatching) {
+                        touched.add(mqttSession);
+                    }
                     bytes += mqttDelivery.heapBytes();
                 }
             }

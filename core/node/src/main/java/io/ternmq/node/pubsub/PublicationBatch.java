@@ -1,0 +1,56 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.log.CommandLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Publications that differ only in their payloads, and are stored by one command of the metadata shard: all or none.
+ * Event loop only.
+ */
+public final class PublicationBatch {
+    private static final int BYTES_MAX = 64 * 1024;
+
+    /** At least what a message takes in the log besides its topic, its payload and the publication's properties. */
+    private static final int FIXED_BYTES = 256;
+
+    private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
+
+    private final HomeShard home;
+    private final Client client;
+    private final Publication common;
+    private final List<byte[]> payloads = new ArrayList<>();
+    private final long overheadBytes;
+    private long freeBytes;
+
+    PublicationBatch(HomeShard home, Client client, Publication common, CommandLimits limits) {
+        this.home = home;
+        this.client = client;
+        this.common = common;
+        // Below both limits, so that no message is rejected for the size of another.
+        this.freeBytes = Math.min(BYTES_MAX, Math.min(limits.recordBytesMax(), limits.commandBytesMax()));
+        long chars = common.topic().length();
+        for (Map.Entry<String, String> property : common.properties().entrySet()) {
+            chars += property.getKey().length() + property.getValue().length() + 1;
+        }
+        this.overheadBytes = FIXED_BYTES + UTF8_BYTES_PER_CHAR_MAX * chars;
+    }
+
+    /** Adds a message, or returns false if it does not fit. The payload must not be modified afterwards. */
+    public boolean tryAdd(byte[] payload) {
+        long bytes = overheadBytes + payload.length;
+        if (bytes > freeBytes) {
+            return false;
+        }
+        freeBytes -= bytes;
+        return payloads.add(payload);
+    }
+
+    /** Stores the messages, at least one, after all previous publications with their name. Call once. */
+    public void submit(Callback<Boolean> callback) {
+        home.appendAll(client, common, payloads, callback.after(stored -> callback.onSuccess(true)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.ternmq.mqtt.message;
+
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.node.pubsub.TopicMapping;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.PropertyScanner;
+import io.ternmq.protocol.mqtt.TopicName;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What an {@link ApplicationMessage} takes from its record's topic and properties. Immutable. */
+final class MessageEnvelope {
+    private static final int QOS_MAX = 2;
+    private static final byte[] NO_PROPERTIES = {};
+
+    final String brokerTopic;
+    final String storedTopic;
+    final String topic;
+    final int qos;
+    final boolean isRetained;
+    final @Nullable String publisher;
+    final long expiryS;
+    final byte[] properties;
+
+    /** Whether the topic name also depends on the record's time, because the rule that placed it may have ended. */
+    final boolean dependsOnTime;
+
+    /** The value of the record's unique key, as offsets from the record's end; both 0 if it has none. */
+    final int keyBegin;
+
+    final int keyEnd;
+
+    MessageEnvelope(MessageRecord record, TopicMapping mapping) {
+        // Most messages have only these properties, and need no map.
+        String tag = null;
+        String client = null;
+        String qosText = null;
+        Map<String, String> others = Map.of();
+        int index = record.propertiesIndex();
+        int end = index + record.propertiesLength();
+        int keyIndex = end;
+        int keyLength = 0;
+        PropertyScanner scanner = new PropertyScanner().wrap(record.buffer(), index, end - index);
+        while (scanner.next()) {
+            if (scanner.nameIs(PropertyNames.TAGS)) {
+                tag = scanner.value();
+            } else if (scanner.nameIs(MqttRecordProperties.CLIENT)) {
+                client = scanner.value();
+            } else if (scanner.nameIs(MqttRecordProperties.QOS)) {
+                qosText = scanner.value();
+            } else if (scanner.nameIs(PropertyNames.UNIQUE_KEY)) {
+                keyIndex = scanner.valueIndex();
+                keyLength = scanner.valueLength();
+            } else if (!scanner.nameIs(PropertyNames.MSG_REGION) && !scanner.nameIs(PropertyNames.TRACE_ON)) {
+                others = others.isEmpty() ? new LinkedHashMap<>() : others;
+                others.put(scanner.name(), scanner.value());
+            }
+        }
+        this.keyBegin = keyIndex - end;
+        this.keyEnd = keyBegin + keyLength;
+
+        String claimed = others.get(MqttRecords.NAME_PROPERTY);
+        this.storedTopic = MqttRecords.originalTopic(record);
+        this.topic = mapping.name(record, storedTopic, claimed, tag);
+        this.dependsOnTime = claimed != null && mapping.hasRules();
+        this.brokerTopic = topic.equals(claimed) ? TopicName.of(topic).topic() : storedTopic;
+        this.publisher = client;
+        this.qos = client == null ? QOS_MAX : (int) MqttRecordProperties.number(qosText, QOS_MAX);
+        this.isRetained = others.containsKey(MqttRecordProperties.RETAIN);
+
+        PublishProperties published = others.isEmpty() ? PublishProperties.NONE : MqttRecordProperties.restore(others);
+        this.expiryS = published.expiryS();
+        this.properties = others.isEmpty() ? NO_PROPERTIES : PropertyEncoder.encode(published);
+    }
+}

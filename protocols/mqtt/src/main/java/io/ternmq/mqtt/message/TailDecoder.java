@@ -1,0 +1,60 @@
+package io.ternmq.mqtt.message;
+
+import io.ternmq.node.pubsub.TailedMessage;
+import io.ternmq.node.pubsub.TopicMapping;
+import io.ternmq.protocol.message.MessageRecord;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the records of the tailed queues. Consecutive records of one publisher and topic mostly have the same
+ * properties apart from their unique keys. Those are parsed once, and their messages share the result. Thread-safe.
+ */
+public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessage> {
+    private static final int SUFFIX_BYTES_MAX = 512;
+
+    private final TopicMapping mapping;
+    private volatile @Nullable Parsed last;
+
+    /** @param suffix the record's bytes after its body: the topic and the properties, each with its length */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Parsed(byte[] suffix, MessageEnvelope envelope) {
+        boolean matches(byte[] other) {
+            int length = suffix.length;
+            int keyBegin = length + envelope.keyBegin;
+            int keyEnd = length + envelope.keyEnd;
+            if (other.length != length
+                    || !Arrays.equals(suffix, 0, keyBegin, other, 0, keyBegin)
+                    || !Arrays.equals(suffix, keyEnd, length, other, keyEnd, length)) {
+                return false;
+            }
+            for (int i = keyBegin; i < keyEnd; i++) {
+                if (other[i] == MqttRecordProperties.ENTRY_SEPARATOR) {
+                    return false; // A shorter key, followed by another property.
+                }
+            }
+            return true;
+        }
+    }
+
+    public TailDecoder(TopicMapping mapping) {
+        this.mapping = mapping;
+    }
+
+    @Override
+    public ApplicationMessage decode(MessageRecord record, long location) {
+        int index = record.bodyIndex() + record.bodyLength();
+        int length = record.recordIndex() + record.totalSize() - index;
+        if (length > SUFFIX_BYTES_MAX) {
+            return ApplicationMessage.at(record, location, mapping);
+        }
+        byte[] suffix = new byte[length];
+        record.buffer().getBytes(index, suffix);
+        Parsed parsed = last;
+        if (parsed == null || parsed.envelope.dependsOnTime || !parsed.matches(suffix)) {
+            parsed = new Parsed(suffix, new MessageEnvelope(record, mapping));
+            last = parsed;
+        }
+        return new ApplicationMessage(record, location, parsed.envelope);
+    }
+}
