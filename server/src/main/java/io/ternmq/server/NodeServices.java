@@ -16,7 +16,7 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.backup.ShardBackups;
-import io.ternmq.node.gateway.TunnelAcceptor;
+import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.schedule.ScheduleService;
@@ -41,7 +41,7 @@ final class NodeServices implements AutoCloseable {
         this.messaging = new Messaging(node);
         node.register(FindOtherGroups.class);
         PubSub.register(node);
-        TunnelAcceptor.register(node);
+        Tunnels.register(node);
         if (config.get(ServerSetting.MQTT_ENABLED)) {
             ShardMqtt.register(node);
         }

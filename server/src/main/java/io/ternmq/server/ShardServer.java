@@ -17,7 +17,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
-import io.ternmq.node.gateway.TunnelAcceptor;
+import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.remoting.RemotingListeners;
@@ -118,7 +118,7 @@ final class ShardServer implements AutoCloseable {
         remoting = RemotingServer.start(
                 listeners, ShardMessaging.of(local), runtime.services().admin().on(local));
         closers.push(remoting::close);
-        TunnelAcceptor tunnels = local.service(TunnelAcceptor.class);
+        Tunnels tunnels = local.service(Tunnels.class);
         tunnels.listen(RemotingGateway.PROTOCOL, remoting::adopt);
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);

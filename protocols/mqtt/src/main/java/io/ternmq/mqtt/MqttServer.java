@@ -22,12 +22,11 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.mqtt.tunnel.TunnelChannel;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.local.ShardMqtt;
+import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
-import io.ternmq.node.tunnel.Tunnels;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
@@ -96,7 +95,7 @@ public final class MqttServer implements AutoCloseable {
                 server.loop.submit(server::connections).syncUninterruptibly();
             }
             server.listen();
-            server.tunnels.serve(server::openTunnel);
+            server.tunnels.listen(Tunnels.MQTT, server::adopt);
             String host = shard.identity().address().replaceFirst("\\d+$", "");
             List<String> addresses =
                     server.ports().stream().map(port -> host + port).toList();
@@ -169,13 +168,16 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /** Accepts a client of the HTTP port, on this node or another. Callable from any thread. */
-    private TunnelChannel openTunnel(Tunnels.Peer peer) {
-        return TunnelChannel.open(peer, loop, settings.connections().writeHighBytes(), new ChannelInitializer<>() {
+    private void adopt(Channel tunnel) {
+        int highBytes = settings.connections().writeHighBytes();
+        tunnel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(highBytes / 2, highBytes));
+        tunnel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 PacketReader.addTo(channel, connections());
             }
         });
+        var unused = loop.register(tunnel);
     }
 
     private ChannelFuture bind(ServerBootstrap bootstrap, int port) {
@@ -193,7 +195,7 @@ public final class MqttServer implements AutoCloseable {
     @Override
     public void close() {
         administration.set(null);
-        tunnels.serve(null);
+        tunnels.stopListening(Tunnels.MQTT);
         listeners.forEach(channel -> channel.close().syncUninterruptibly());
         loop.submit(() -> {
                     if (mqttConnections != null) {

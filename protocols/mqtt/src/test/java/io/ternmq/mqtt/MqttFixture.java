@@ -22,6 +22,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.local.ShardMqtt;
+import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TopicRules;
@@ -189,6 +190,7 @@ final class MqttFixture implements AutoCloseable {
         var node =
                 new Node(new ShardRouter(handles), broker.authentication(), broker.memory(), broker.readers(), clock);
         PubSub.register(node);
+        Tunnels.register(node);
         ShardMqtt.register(node);
         nodes.add(node);
         return node;

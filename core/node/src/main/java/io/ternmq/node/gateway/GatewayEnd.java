@@ -75,7 +75,7 @@ final class GatewayEnd extends TunnelEnd {
     @Override
     protected void doWrite(ChannelOutboundBuffer flushed) throws Exception {
         while (!isSending && !flushed.isEmpty()) {
-            byte[] chunk = peek(flushed);
+            byte[] chunk = peek(flushed, CHUNK_BYTES_MAX);
             if (chunk.length == 0) {
                 flushed.removeBytes(0);
                 continue;

@@ -4,6 +4,7 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import java.util.function.Consumer;
 
 /** The requests that carry a tunnel. Their names and components are the wire format. */
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
@@ -15,7 +16,7 @@ sealed interface GatewayRequest {
 
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            shard.service(TunnelAcceptor.class).open(this, client, callback);
+            shard.service(Tunnels.class).open(this, client, Tunnels.reply(client, callback));
         }
     }
 
@@ -24,7 +25,8 @@ sealed interface GatewayRequest {
 
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            shard.service(TunnelAcceptor.class).at(id, client, callback, false, (end, done) -> end.offer(bytes, done));
+            shard.service(Tunnels.class)
+                    .write(id, LeaderEnd.NEXT_POSITION, bytes, false, Tunnels.reply(client, callback));
         }
     }
 
@@ -33,7 +35,8 @@ sealed interface GatewayRequest {
 
         @Override
         public void execute(LocalShard shard, Client client, Callback<byte[]> callback) {
-            shard.service(TunnelAcceptor.class).at(id, client, callback, TunnelEnd.NO_BYTES, LeaderEnd::poll);
+            Consumer<byte[]> done = Tunnels.reply(client, callback);
+            shard.service(Tunnels.class).read(id, TunnelEnd.CHUNK_BYTES_MAX, chunk -> done.accept(chunk.bytes()));
         }
     }
 
@@ -41,10 +44,8 @@ sealed interface GatewayRequest {
 
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            shard.service(TunnelAcceptor.class).at(id, client, callback, false, (end, done) -> {
-                var unused = end.close();
-                done.accept(true);
-            });
+            shard.service(Tunnels.class)
+                    .write(id, LeaderEnd.NEXT_POSITION, TunnelEnd.NO_BYTES, true, Tunnels.reply(client, callback));
         }
 
         @Override

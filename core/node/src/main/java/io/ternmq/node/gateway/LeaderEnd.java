@@ -1,89 +1,161 @@
 package io.ternmq.node.gateway;
 
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.ternmq.broker.request.Client;
-import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import io.ternmq.protocol.message.HostAddress;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a tunnel at the shard's leader. An adapter serves it like an accepted connection. */
+/**
+ * The end of a tunnel at the shard's leader. It behaves like an accepted socket: it is read only on demand, and written
+ * bytes stay in its outbound buffer until the client takes them. So all of an adapter's limits apply to it unchanged.
+ */
 final class LeaderEnd extends TunnelEnd {
 
-    private static final long GATEWAY_CHECK_MS = 1_000;
+    /** The position of bytes whose sender does not count them. */
+    static final long NEXT_POSITION = Long.MIN_VALUE;
 
-    /** The request that opened the tunnel. It counts as open while the gateway's node is connected. */
-    private final Client gateway;
+    /** How many unsent bytes outlast the close, like those in a socket's buffer. Enough for a last response. */
+    private static final int LAST_BYTES_MAX = 8 * 1024;
 
     private @Nullable Consumer<Boolean> whenOpened;
-    private @Nullable Consumer<Boolean> whenRead;
-    private @Nullable Consumer<byte[]> receiver;
-    private @Nullable Future<?> gatewayCheck;
+    private @Nullable Runnable whenRead;
+    private @Nullable Consumer<Tunnels.Chunk> poller;
+    private int pollBytesMax;
+    private long offeredBytes;
     private byte[] unread = NO_BYTES;
     private boolean wantsBytes;
+    private boolean isRemoving;
+    private volatile Tunnels.Chunk last = Tunnels.Chunk.END;
 
     /** @param whenOpened receives true once the adapter reads, or false if it closes the channel first */
-    LeaderEnd(Client gateway, Consumer<Boolean> whenOpened) {
-        super(gateway.address().toSocketAddress());
-        this.gateway = gateway;
+    LeaderEnd(HostAddress client, Consumer<Boolean> whenOpened) {
+        super(client.toSocketAddress());
         this.whenOpened = whenOpened;
+        pipeline().addLast(new LastBytes());
     }
 
-    void offer(byte[] bytes, Consumer<Boolean> done) {
-        unread = bytes;
+    /** Runs the step on the event loop. Returns false if there is none yet, or it has stopped. Thread-safe. */
+    boolean submit(Consumer<LeaderEnd> step) {
+        try {
+            eventLoop().execute(() -> step.accept(this));
+            return true;
+        } catch (IllegalStateException | RejectedExecutionException noLoop) {
+            return false;
+        }
+    }
+
+    /**
+     * Passes on the client's bytes.
+     *
+     * @param position the number of bytes before these, or {@link #NEXT_POSITION}; a gap closes the channel
+     * @param isLast whether the client has disconnected
+     * @param done called when the adapter reads the bytes, or has closed the channel
+     */
+    void offer(long position, byte[] bytes, boolean isLast, Runnable done) {
+        boolean hasGap = position != NEXT_POSITION && position != offeredBytes;
+        offeredBytes += bytes.length;
+        deliverUnread(); // the last write does not wait for the one before it
+        unread = hasGap ? NO_BYTES : bytes;
         whenRead = done;
-        readIfWanted();
-    }
-
-    void poll(Consumer<byte[]> next) {
-        receiver = next;
-        resumeWriting();
-    }
-
-    @Override
-    protected void doBeginRead() {
-        wantsBytes = true;
-        Consumer<Boolean> opened = whenOpened;
-        if (opened != null) {
-            whenOpened = null;
-            gatewayCheck = eventLoop()
-                    .scheduleWithFixedDelay(
-                            this::checkGateway, GATEWAY_CHECK_MS, GATEWAY_CHECK_MS, TimeUnit.MILLISECONDS);
-            opened.accept(true);
-        } else if (whenRead != null) {
-            eventLoop().execute(this::readIfWanted); // not from within the handler that asked
+        if (isLast || hasGap) {
+            deliverUnread();
+            var unused = close();
+        } else if (wantsBytes || !isOpen()) {
+            deliverUnread();
         }
     }
 
-    private void checkGateway() {
-        if (!gateway.isOpen()) {
-            abort();
+    private void deliverUnread() {
+        byte[] bytes = unread;
+        Runnable done = whenRead;
+        unread = NO_BYTES;
+        whenRead = null;
+        if (done != null) {
+            done.run();
         }
-    }
-
-    private void readIfWanted() {
-        Consumer<Boolean> done = whenRead;
-        if (wantsBytes && done != null) {
-            byte[] bytes = unread;
+        if (bytes.length > 0 && isOpen()) {
             wantsBytes = false;
-            whenRead = null;
-            unread = NO_BYTES;
-            done.accept(true);
             deliver(bytes);
         }
     }
 
     @Override
+    protected void doBeginRead() {
+        wantsBytes = true;
+        reportOpened(true);
+        if (whenRead != null) {
+            eventLoop().execute(this::deliverIfWanted); // not from within the handler that resumes reading
+        }
+    }
+
+    private void deliverIfWanted() {
+        if (wantsBytes) {
+            deliverUnread();
+        }
+    }
+
+    @Override
+    void onReadingPaused() {
+        wantsBytes = false;
+    }
+
+    private void reportOpened(boolean isAccepted) {
+        Consumer<Boolean> opened = whenOpened;
+        if (opened != null) {
+            whenOpened = null;
+            opened.accept(isAccepted);
+        }
+    }
+
+    /** Waits for bytes for the client. Only the last chunk may exceed the limit, by a few KiB. */
+    void poll(int bytesMax, Consumer<Tunnels.Chunk> next) {
+        if (isOpen()) {
+            poller = next;
+            pollBytesMax = bytesMax;
+            resumeWriting();
+        } else {
+            next.accept(last);
+        }
+    }
+
+    /** Returns the bytes that were unsent when the adapter closed the channel. Thread-safe. */
+    Tunnels.Chunk lastChunk() {
+        return last;
+    }
+
+    @Override
     protected void doWrite(ChannelOutboundBuffer flushed) throws Exception {
-        for (Consumer<byte[]> next = receiver; next != null && !flushed.isEmpty(); next = receiver) {
-            byte[] chunk = peek(flushed);
-            if (chunk.length > 0) {
-                receiver = null;
-                next.accept(chunk);
+        Consumer<Tunnels.Chunk> next = poller;
+        if (next == null) {
+            return;
+        }
+        byte[] bytes = peek(flushed, pollBytesMax);
+        if (bytes.length > 0) {
+            poller = null;
+        }
+        isRemoving = true;
+        flushed.removeBytes(bytes.length); // may report writability, upon which the handlers may write or close
+        isRemoving = false;
+        if (bytes.length > 0) {
+            next.accept(new Tunnels.Chunk(bytes, flushed.totalPendingWriteBytes(), false));
+        } else if (!flushed.isEmpty() && isOpen() && pollBytesMax > 0) {
+            doWrite(flushed); // a listener of an empty write has flushed more
+        }
+    }
+
+    /** Saves the last bytes, because Netty discards the outbound buffer before it calls {@link #doClose}. */
+    private final class LastBytes extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void close(ChannelHandlerContext ctx, ChannelPromise promise) throws Exception {
+            ChannelOutboundBuffer flushed = unsafe().outboundBuffer();
+            if (flushed != null && !isRemoving) {
+                last = new Tunnels.Chunk(peek(flushed, LAST_BYTES_MAX), 0, true);
             }
-            flushed.removeBytes(chunk.length);
+            var unused = ctx.close(promise);
         }
     }
 
@@ -94,13 +166,12 @@ final class LeaderEnd extends TunnelEnd {
 
     @Override
     void onClosed() {
-        Optional.ofNullable(gatewayCheck).ifPresent(check -> check.cancel(false));
-        Optional.ofNullable(whenOpened).ifPresent(opened -> opened.accept(false));
-        Optional.ofNullable(whenRead).ifPresent(done -> done.accept(false));
-        Optional.ofNullable(receiver).ifPresent(next -> next.accept(NO_BYTES));
-        whenOpened = null;
-        whenRead = null;
-        receiver = null;
+        reportOpened(false);
+        deliverUnread();
+        if (poller != null) {
+            poller.accept(last);
+            poller = null;
+        }
     }
 
     @Override

@@ -19,8 +19,8 @@ import java.util.List;
 abstract class TunnelEnd extends AbstractChannel {
 
     static final byte[] NO_BYTES = {};
+    static final int CHUNK_BYTES_MAX = 256 * 1024;
 
-    private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
     private final InetSocketAddress peer;
@@ -30,6 +30,11 @@ abstract class TunnelEnd extends AbstractChannel {
         public <T> boolean setOption(ChannelOption<T> option, T value) {
             boolean unused = super.setOption(option, value);
             return true;
+        }
+
+        @Override
+        protected void autoReadCleared() {
+            onReadingPaused();
         }
     };
 
@@ -45,15 +50,17 @@ abstract class TunnelEnd extends AbstractChannel {
 
     abstract void onClosed();
 
+    void onReadingPaused() {}
+
     /** Copies the first flushed bytes without removing them. */
-    static byte[] peek(ChannelOutboundBuffer flushed) throws Exception {
+    static byte[] peek(ChannelOutboundBuffer flushed, int bytesMax) throws Exception {
         List<ByteBuf> parts = new ArrayList<>();
         int[] total = {0};
         flushed.forEachFlushedMessage(message -> {
             ByteBuf part = (ByteBuf) message;
             parts.add(part);
-            total[0] += Math.min(part.readableBytes(), CHUNK_BYTES_MAX - total[0]);
-            return total[0] < CHUNK_BYTES_MAX;
+            total[0] += Math.min(part.readableBytes(), bytesMax - total[0]);
+            return total[0] < bytesMax;
         });
         byte[] chunk = new byte[total[0]];
         int at = 0;

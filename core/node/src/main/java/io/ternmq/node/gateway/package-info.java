@@ -1,8 +1,10 @@
 /**
- * Connections from a node's gateways to the shards' leaders, carried by shard requests. They reach a local and a remote
- * leader alike, and are encrypted and authenticated like all traffic between nodes.
+ * Tunnels, which carry a client's bytes from the node that accepted its connection to a shard's leader. They consist
+ * of shard requests, so they reach a local and a remote leader alike, and are encrypted and authenticated like all
+ * traffic between nodes.
  * <pre>
- *   gateway ── ShardDialer ── GatewayEnd ── GatewayRequest ──► TunnelAcceptor ── LeaderEnd ── adapter
+ *   remoting, gRPC ── ShardDialer ── GatewayEnd ── GatewayRequest ─┬─► Tunnels ── LeaderEnd ── adapter
+ *   MQTT over WebSocket ──────────── Tunnel ────── TunnelRequest ──┘
  * </pre>
  * Each direction has one request in flight, which gives back-pressure. A leader change ends the tunnel.
  */

@@ -5,7 +5,6 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.tunnel.Tunnels;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.memory.MemoryAccount;
@@ -59,7 +58,6 @@ public final class PubSub implements AutoCloseable {
     public static void register(Node node) {
         node.register(OpenHome.class, ReadHomeRows.class, WriteHome.class, StartGroup.class, ReadLog.class);
         node.provide(HomeShard.class, HomeShard::new);
-        Tunnels.register(node);
     }
 
     /**

@@ -8,7 +8,7 @@ import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.session.MqttDelivery;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SessionConnection;
-import io.ternmq.mqtt.tunnel.TunnelChannel;
+import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
@@ -196,13 +196,12 @@ final class MqttConnection implements SessionConnection {
     /** Returns the verified client certificate from the TLS handshake, or null if there is none. */
     @Nullable
     X509Certificate certificate() {
-        if (channel instanceof TunnelChannel tunnel) {
-            return tunnel.certificate();
-        }
         SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            return Tunnels.certificate(channel);
+        }
         try {
-            return tls != null
-                            && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
+            return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
                     ? certificate
                     : null;
         } catch (SSLPeerUnverifiedException none) {

@@ -1,4 +1,4 @@
-package io.ternmq.node.tunnel;
+package io.ternmq.node.gateway;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;

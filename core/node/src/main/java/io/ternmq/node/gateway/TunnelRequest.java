@@ -1,10 +1,9 @@
-package io.ternmq.node.tunnel;
+package io.ternmq.node.gateway;
 
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
-import java.util.function.Consumer;
 
 /** The requests of a {@link Tunnel} to the metadata shard's leader. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -13,7 +12,7 @@ sealed interface TunnelRequest<R> extends ShardRequest<R> {
     record OpenTunnel(Tunnels.Peer peer) implements TunnelRequest<Long> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Long> callback) {
-            callback.onSuccess(tunnels(shard, client).open(client, peer));
+            callback.onSuccess(tunnels(shard, client).open(peer, client));
         }
     }
 
@@ -26,13 +25,7 @@ sealed interface TunnelRequest<R> extends ShardRequest<R> {
     record WriteTunnel(long id, long position, byte[] bytes, boolean isLast) implements TunnelRequest<Boolean> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            Tunnels.Endpoint endpoint = tunnels(shard, client).find(id, isLast);
-            if (endpoint == null) {
-                callback.onSuccess(false);
-            } else {
-                endpoint.receive(
-                        position, bytes, isLast, () -> reply(client, callback).accept(true));
-            }
+            tunnels(shard, client).write(id, position, bytes, isLast, Tunnels.reply(client, callback));
         }
     }
 
@@ -40,21 +33,12 @@ sealed interface TunnelRequest<R> extends ShardRequest<R> {
     record ReadTunnel(long id, int bytesMax) implements TunnelRequest<Tunnels.Chunk> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Tunnels.Chunk> callback) {
-            Tunnels.Endpoint endpoint = tunnels(shard, client).find(id, false);
-            if (endpoint == null) {
-                callback.onSuccess(Tunnels.Chunk.END);
-            } else {
-                endpoint.poll(bytesMax, reply(client, callback));
-            }
+            tunnels(shard, client).read(id, bytesMax, Tunnels.reply(client, callback));
         }
     }
 
     private static Tunnels tunnels(LocalShard shard, Client client) {
         client.principal().requireOperator();
         return shard.service(Tunnels.class);
-    }
-
-    private static <T> Consumer<T> reply(Client client, Callback<T> callback) {
-        return result -> client.replies().run(() -> callback.onSuccess(result));
     }
 }
