@@ -7,6 +7,7 @@ import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.MailSecurity;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
@@ -33,15 +34,8 @@ import picocli.CommandLine.Parameters;
         name = "alert",
         synopsisSubcommandLabel = "COMMAND",
         description = "Lists active alerts, and manages alert rules, notification channels and silences.")
-final class AlertCommands {
+final class AlertCommands extends HelpOption {
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     AlertCommands(CommandContext context) {
         this.context = context;
@@ -112,7 +106,7 @@ final class AlertCommands {
                         .map(field -> values.getOrDefault(field, ""))
                         .toArray());
             }
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }
@@ -329,7 +323,7 @@ final class AlertCommands {
     }
 
     private int printResult(CommonOptions common, Record response, String text) {
-        context.console().out().println(common.json() ? JsonText.line(AlertText.fields(response)) : text);
+        context.out().println(common.json() ? JsonText.line(AlertText.fields(response)) : text);
         return ExitStatus.OK;
     }
 }

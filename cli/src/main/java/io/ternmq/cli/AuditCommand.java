@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Page;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonObject;
@@ -11,10 +10,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern audit}. */
@@ -26,15 +23,7 @@ import picocli.CommandLine.Option;
             "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
         footer = {"", "Examples:", "  tern audit", "  tern audit --max 100 --json"})
-final class AuditCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class AuditCommand extends QueueCommand {
 
     @Option(
             names = "--max",
@@ -44,7 +33,7 @@ final class AuditCommand implements Callable<Integer> {
     private int countMax;
 
     AuditCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -60,7 +49,7 @@ final class AuditCommand implements Callable<Integer> {
                 after = page.next();
             }
             Collections.reverse(lines);
-            lines.forEach(line -> context.console().out().println(common.json() ? line : text(line)));
+            lines.forEach(line -> context.out().println(common.json() ? line : text(line)));
             return ExitStatus.OK;
         });
     }

@@ -1,17 +1,14 @@
 package io.ternmq.cli;
 
 import io.ternmq.TernMQ;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.client.json.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern bench}. */
@@ -29,21 +26,13 @@ import picocli.CommandLine.Option;
             "  tern bench --in-flight 1000 --seconds 30",
             "  tern bench --rate 1000 --consume"
         })
-final class BenchCommand implements Callable<Integer> {
+final class BenchCommand extends QueueCommand {
 
     private static final int NEW_TOPIC_QUEUES = 4;
     private static final int THREADS_MAX = 1_024;
     private static final int IN_FLIGHT_MAX = 65_536;
     private static final int SIZE_MAX = 4 << 20;
     private static final int WARM_UP_SECONDS_MAX = 600;
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Option(
             names = "--topic",
@@ -94,7 +83,7 @@ final class BenchCommand implements Callable<Integer> {
     private boolean consume;
 
     BenchCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -109,7 +98,7 @@ final class BenchCommand implements Callable<Integer> {
             signal.onStop(load::stop);
             BenchResult result = load.run();
             print(plan, result);
-            context.console().out().flush();
+            context.out().flush();
             return result.errorCount() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
         }
     }
@@ -144,11 +133,10 @@ final class BenchCommand implements Callable<Integer> {
 
     private void print(BenchPlan plan, BenchResult result) {
         if (common.json()) {
-            context.console().out().println(JsonText.line(fields(plan, result)));
+            context.out().println(JsonText.line(fields(plan, result)));
             return;
         }
-        context.console()
-                .out()
+        context.out()
                 .printf(
                         "%,.0f messages/s: %,d of %d bytes in %.1f s, %d threads, %d in flight each, %d errors%n",
                         result.perSecond(),
@@ -158,9 +146,9 @@ final class BenchCommand implements Callable<Integer> {
                         plan.threadCount(),
                         plan.inFlight(),
                         result.errorCount());
-        context.console().out().println("send        " + line(result.sendNs()));
+        context.out().println("send        " + line(result.sendNs()));
         if (plan.consume()) {
-            context.console().out().println("end to end  " + line(result.endToEndNs()));
+            context.out().println("end to end  " + line(result.endToEndNs()));
         }
     }
 

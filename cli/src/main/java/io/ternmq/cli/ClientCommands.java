@@ -22,23 +22,21 @@ public final class ClientCommands {
         List<String> arguments = GomqctlWords.translate(words);
         boolean isDatabase = DatabaseUrl.isSelectedBy(arguments);
         if (isDatabase && !arguments.isEmpty() && CommandTree.ONLY_FOR_SERVERS.contains(arguments.get(0))) {
-            context.console()
-                    .err()
-                    .println("tern " + arguments.get(0) + ": only for a server, and the queue is in a database");
-            context.console().err().flush();
+            context.err().println("tern " + arguments.get(0) + ": only for a server, and the queue is in a database");
+            context.err().flush();
             return ExitStatus.USAGE;
         }
         CommandLine line = new CommandTree(context, isDatabase).commandLine(arguments);
-        line.setOut(context.console().out())
-                .setErr(context.console().err())
+        line.setOut(context.out())
+                .setErr(context.err())
                 .setUsageHelpAutoWidth(true)
                 .setParameterExceptionHandler(this::reportUsageError)
                 .setExecutionExceptionHandler(this::reportFailure);
         int status = unknownCommand(line, arguments)
                 .map(unknown -> reportUsageError(unknown, arguments.toArray(String[]::new)))
                 .orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
-        context.console().out().flush();
-        context.console().err().flush();
+        context.out().flush();
+        context.err().flush();
         return status;
     }
 
@@ -67,26 +65,25 @@ public final class ClientCommands {
     private int reportUsageError(ParameterException error, String[] arguments) {
         CommandLine line = error.getCommandLine();
         if (line.getCommandSpec().userObject() instanceof TernCommand && arguments.length == 0) {
-            line.usage(context.console().err());
+            line.usage(context.err());
             return ExitStatus.USAGE;
         }
         String command = line.getCommandSpec().qualifiedName();
-        context.console().err().println(command + ": " + Misspelling.explain(error));
-        context.console().err().println("Try '" + command + " --help'.");
+        context.err().println(command + ": " + Misspelling.explain(error));
+        context.err().println("Try '" + command + " --help'.");
         return ExitStatus.USAGE;
     }
 
     private int reportFailure(Exception error, CommandLine line, ParseResult parsed) {
         String command = line.getCommandSpec().qualifiedName();
         String message = error.getMessage();
-        context.console()
-                .err()
+        context.err()
                 .println(command + ": " + (message == null ? error.getClass().getSimpleName() : message));
         if (message != null && message.contains("no login (")) {
-            context.console().err().println("Authenticate with --credentials FILE, or TERN_CREDENTIALS=FILE.");
+            context.err().println("Authenticate with --credentials FILE, or TERN_CREDENTIALS=FILE.");
         }
         if (line.getParseResult().hasMatchedOption("--verbose")) {
-            error.printStackTrace(context.console().err());
+            error.printStackTrace(context.err());
         }
         return error instanceof UsageException ? ExitStatus.USAGE : ExitStatus.FAILED;
     }

@@ -1,6 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.Console;
+import java.io.PrintWriter;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,4 +11,13 @@ import org.agrona.concurrent.NanoClock;
  * @param clock the wall clock
  * @param nanoClock the monotonic clock
  */
-public record CommandContext(Console console, EpochClock clock, NanoClock nanoClock, ServerParts serverParts) {}
+public record CommandContext(Console console, EpochClock clock, NanoClock nanoClock, ServerParts serverParts) {
+
+    public PrintWriter out() {
+        return console.out();
+    }
+
+    public PrintWriter err() {
+        return console.err();
+    }
+}

@@ -1,14 +1,11 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code tern completion}. */
 @Command(
@@ -24,23 +21,18 @@ import picocli.CommandLine.Mixin;
             "  tern completion > ~/.local/share/bash-completion/completions/tern   in every bash",
             "  echo 'autoload -U +X bashcompinit && bashcompinit; source <(tern completion)' >> ~/.zshrc   in every zsh"
         })
-final class CompletionCommand implements Callable<Integer> {
+final class CompletionCommand extends LeafCommand {
 
     private static final String PROGRAM = "tern";
 
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
-
     CompletionCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
     public Integer call() {
         String script = AutoComplete.bash(PROGRAM, new CommandTree(context, false).commandLine(List.of()));
-        context.console().out().print(common.json() ? JsonText.line(Map.of("script", script)) + "\n" : script);
+        context.out().print(common.json() ? JsonText.line(Map.of("script", script)) + "\n" : script);
         return ExitStatus.OK;
     }
 }

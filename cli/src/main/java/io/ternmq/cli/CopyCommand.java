@@ -10,7 +10,6 @@ import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.CopySource;
 import io.ternmq.cli.copy.QueueCopy;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.TextTable;
@@ -34,13 +33,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "  tern copy 'jdbc:postgresql://db/shop?user=shop' tern://a:9876 --follow",
             "  tern copy rocketmq-namesrv:9876 tern://a:9876 --topic orders"
         })
-final class CopyCommand implements Callable<Integer> {
+final class CopyCommand extends LeafCommand {
     private static final long IDLE_NS = 200_000_000;
     private static final long RETRY_NS = 1_000_000_000;
     private static final long FIND_TOPICS_NS = 5_000_000_000L;
@@ -72,14 +69,10 @@ final class CopyCommand implements Callable<Integer> {
     /** Opening a directory must not delete messages that its application would keep. */
     private static final String KEEP_ALL = "36500d";
 
-    private final CommandContext context;
     private final ProgressLine progress;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private @Nullable QueueCopy running;
     private long loggedNs;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(
             index = "0",
@@ -155,7 +148,7 @@ final class CopyCommand implements Callable<Integer> {
     private String toPrefix = "";
 
     CopyCommand(CommandContext context) {
-        this.context = context;
+        super(context);
         this.progress = new ProgressLine(context.console(), context.nanoClock());
     }
 
@@ -304,8 +297,8 @@ final class CopyCommand implements Callable<Integer> {
 
     private void notice(String text) {
         progress.clear();
-        context.console().err().println("tern copy: " + text);
-        context.console().err().flush();
+        context.err().println("tern copy: " + text);
+        context.err().flush();
     }
 
     private int report(List<CopyCount> counts) {
@@ -321,13 +314,13 @@ final class CopyCommand implements Callable<Integer> {
                 fields.put("source", count.source());
                 fields.put("target", count.target());
                 fields.put("same", count.isSame());
-                context.console().out().println(JsonText.line(fields));
+                context.out().println(JsonText.line(fields));
             }
         }
         if (!common.json()) {
-            table.print(context.console().out());
+            table.print(context.out());
         }
-        context.console().out().flush();
+        context.out().flush();
         if (counts.stream().allMatch(CopyCount::isSame)) {
             return ExitStatus.OK;
         }

@@ -3,16 +3,13 @@ package io.ternmq.cli;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,15 +30,7 @@ import picocli.CommandLine.Parameters;
             "  tern dlq edit billing --offset 4 --body '{\"amount\": 12}' --property checked=yes",
             "  tern dlq edit billing --id 7F0000010B2018B4AAC2512C4C7E0000 --to orders-repaired"
         })
-final class DlqEditCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class DlqEditCommand extends QueueCommand {
 
     @Mixin
     private final DeadLetterChange change = new DeadLetterChange();
@@ -53,7 +42,7 @@ final class DlqEditCommand implements Callable<Integer> {
     private boolean isRetry;
 
     DlqEditCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -87,7 +76,7 @@ final class DlqEditCommand implements Callable<Integer> {
         if (isRetry) {
             var unused = found.shard().admin().retry(group, dead.offsetId(), edit);
         } else {
-            new OtherGroups(admin, group, context.console().err()).warnAbout(topic);
+            new OtherGroups(admin, group, context.err()).warnAbout(topic);
             var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
         }
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -95,18 +84,15 @@ final class DlqEditCommand implements Callable<Integer> {
         fields.put("offset", dead.offset());
         fields.put("topic", topic);
         fields.put("id", dead.id());
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(fields)
-                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
-                                        + (isRetry ? "this group" : topic));
+        printResult(
+                fields,
+                "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
+                        + (isRetry ? "this group" : topic));
         return ExitStatus.OK;
     }
 
     private int fail(String reason) {
-        context.console().err().println("tern dlq edit: " + reason);
+        context.err().println("tern dlq edit: " + reason);
         return ExitStatus.FAILED;
     }
 }

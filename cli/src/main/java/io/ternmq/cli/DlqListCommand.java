@@ -1,14 +1,11 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code tern dlq list}. */
 @Command(
@@ -18,18 +15,10 @@ import picocli.CommandLine.Mixin;
             "With --json it prints an array of objects: group, deadLetters, redriven, left."
         },
         footer = {"", "Example:", "  tern dlq list"})
-final class DlqListCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class DlqListCommand extends QueueCommand {
 
     DlqListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -43,7 +32,7 @@ final class DlqListCommand implements Callable<Integer> {
             for (DeadLetterAdmin.Summary one : admin.deadLetters().summaries()) {
                 listing.row(one.group(), one.count(), one.count() - one.left(), one.left());
             }
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }

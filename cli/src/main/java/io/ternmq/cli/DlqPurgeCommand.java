@@ -1,18 +1,14 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,15 +21,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, purged."
         },
         footer = {"", "Example:", "  tern dlq purge billing --yes"})
-final class DlqPurgeCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class DlqPurgeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
@@ -42,7 +30,7 @@ final class DlqPurgeCommand implements Callable<Integer> {
     private boolean yes;
 
     DlqPurgeCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -56,7 +44,7 @@ final class DlqPurgeCommand implements Callable<Integer> {
                     .mapToLong(DeadLetterShard::count)
                     .sum();
             if (!yes && !isConfirmed(context, count + " dead letters of group " + group)) {
-                context.console().err().println("nothing was purged");
+                context.err().println("nothing was purged");
                 return ExitStatus.FAILED;
             }
             print(admin.deadLetters().purge(group).count());
@@ -65,8 +53,8 @@ final class DlqPurgeCommand implements Callable<Integer> {
     }
 
     static boolean isConfirmed(CommandContext context, String what) throws IOException {
-        context.console().err().print("Delete " + what + " permanently? Type 'yes': ");
-        context.console().err().flush();
+        context.err().print("Delete " + what + " permanently? Type 'yes': ");
+        context.err().flush();
         var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
         String answer = reader.readLine();
         return answer != null && answer.strip().equals("yes");
@@ -76,8 +64,6 @@ final class DlqPurgeCommand implements Callable<Integer> {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("group", group);
         fields.put("purged", count);
-        context.console()
-                .out()
-                .println(common.json() ? JsonText.line(fields) : "purged " + count + " dead letters of group " + group);
+        printResult(fields, "purged " + count + " dead letters of group " + group);
     }
 }

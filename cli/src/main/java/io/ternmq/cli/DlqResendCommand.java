@@ -1,30 +1,20 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The options and the work of {@code tern dlq retry} and {@code tern dlq redrive}. */
-abstract class DlqResendCommand implements Callable<Integer> {
+abstract class DlqResendCommand extends QueueCommand {
 
     private static final int RATE_MAX = 100_000;
 
-    private final CommandContext context;
     private final RedriveRun.Action action;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
@@ -46,8 +36,8 @@ abstract class DlqResendCommand implements Callable<Integer> {
     private int rate;
 
     DlqResendCommand(CommandContext context, RedriveRun.Action action) {
+        super(context);
         this.action = action;
-        this.context = context;
     }
 
     @Override

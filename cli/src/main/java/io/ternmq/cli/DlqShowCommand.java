@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.client.MessageDetails;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonText;
@@ -11,9 +10,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,15 +31,7 @@ import picocli.CommandLine.Parameters;
             "  tern dlq show billing --left --max 100 --json",
             "  tern dlq show billing --from-offset 40"
         })
-final class DlqShowCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class DlqShowCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
@@ -66,7 +55,7 @@ final class DlqShowCommand implements Callable<Integer> {
     private int shownCount;
 
     DlqShowCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -108,11 +97,11 @@ final class DlqShowCommand implements Callable<Integer> {
             fields.put("redriven", redriven);
             fields.put("failure", message.properties().getOrDefault(PropertyNames.FAILURE, ""));
             fields.put("failedMs", Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0")));
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
             String suffix =
                     "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "") + failure(message);
-            context.console().out().println(MessageFormat.line(message, hex) + suffix);
+            context.out().println(MessageFormat.line(message, hex) + suffix);
         }
     }
 }

@@ -8,7 +8,6 @@ import io.ternmq.cli.doctor.Examination;
 import io.ternmq.cli.doctor.Finding;
 import io.ternmq.cli.doctor.NodeChecks;
 import io.ternmq.cli.doctor.SupportBundle;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
@@ -21,10 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern doctor}. */
@@ -43,11 +40,10 @@ import picocli.CommandLine.Option;
             "  tern doctor --bundle support.zip",
             "  tern doctor --data /var/lib/ternmq --config /etc/ternmq/ternmq.properties"
         })
-final class DoctorCommand implements Callable<Integer> {
+final class DoctorCommand extends QueueCommand {
     /** An inspection may be forwarded twice, and waits for a disk that may be the problem. */
     private static final Duration INSPECTION_TIME = Duration.ofSeconds(25);
 
-    private final CommandContext context;
     private final List<Finding> findings = new ArrayList<>();
 
     @Option(
@@ -63,14 +59,8 @@ final class DoctorCommand implements Callable<Integer> {
             description = "check this data directory, and the certificates named in --config, without a running server")
     private @Nullable Path data;
 
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
-
     DoctorCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -89,14 +79,13 @@ final class DoctorCommand implements Callable<Integer> {
                     .forEach(this::report);
         }
         if (common.json()) {
-            context.console()
-                    .out()
+            context.out()
                     .println(JsonText.line(
                             findings.stream().map(DoctorCommand::fields).toList()));
         }
         if (bundleFile != null) {
             bundle.write(bundleFile, findings);
-            context.console().err().println("Wrote " + bundleFile);
+            context.err().println("Wrote " + bundleFile);
         }
         return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAIL)
                 ? ExitStatus.FAILED
@@ -133,8 +122,8 @@ final class DoctorCommand implements Callable<Integer> {
     private void report(Finding finding) {
         findings.add(finding);
         if (!common.json()) {
-            context.console().out().println(finding.text());
-            context.console().out().flush();
+            context.out().println(finding.text());
+            context.out().flush();
         }
     }
 

@@ -6,6 +6,7 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
@@ -28,18 +29,11 @@ import picocli.CommandLine.Parameters;
         name = "grant",
         synopsisSubcommandLabel = "COMMAND",
         description = "Grants and revokes users' permissions on topics and groups. 'tern user list' shows them.")
-final class GrantCommands {
+final class GrantCommands extends HelpOption {
     private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
     private static final String NAMES = "comma-separated names; 'orders*' matches a prefix";
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     GrantCommands(CommandContext context) {
         this.context = context;
@@ -204,8 +198,7 @@ final class GrantCommands {
                     .toList();
             AccountView user = results.get(results.size() - 1);
             String grants = String.join(" ", UserCommands.grants(user));
-            context.console()
-                    .out()
+            context.out()
                     .println(
                             common.json()
                                     ? JsonText.line(UserCommands.fields(user))

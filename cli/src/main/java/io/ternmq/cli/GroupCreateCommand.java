@@ -1,14 +1,12 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -27,15 +25,7 @@ import picocli.CommandLine.Parameters;
             "  tern group create billing --retries 5 --retry-delays 1s,10s,1m",
             "  tern group create reports --rate 100 --byte-rate 1mb"
         })
-final class GroupCreateCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupCreateCommand extends QueueCommand {
 
     @Mixin
     private final GroupOptions options = new GroupOptions();
@@ -44,7 +34,7 @@ final class GroupCreateCommand implements Callable<Integer> {
     private String group = "";
 
     GroupCreateCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -61,14 +51,14 @@ final class GroupCreateCommand implements Callable<Integer> {
                 line.put("group", group);
                 line.put("created", known.isEmpty());
                 line.putAll(fields);
-                context.console().out().println(JsonText.line(line));
+                context.out().println(JsonText.line(line));
             } else {
                 String what = known.map(before -> " already exists"
                                 + (before.equals(fields) && !Lookups.hasSettings(admin)
                                         ? ""
                                         : ": " + Changes.text(before, fields)))
                         .orElse(" is created");
-                context.console().out().println("group " + group + what);
+                context.out().println("group " + group + what);
             }
             return ExitStatus.OK;
         });

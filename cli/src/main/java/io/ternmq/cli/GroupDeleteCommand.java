@@ -1,14 +1,10 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern group delete}. */
@@ -20,21 +16,13 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, deleted."
         },
         footer = {"", "Example:", "  tern group delete billing"})
-final class GroupDeleteCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupDeleteCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupDeleteCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -43,12 +31,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
         return server.administer(context, admin -> {
             GroupView deleted =
                     admin.groups().delete(Lookups.group(admin, group).name());
-            context.console()
-                    .out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(Map.of("group", deleted.name(), "deleted", true))
-                                    : "group " + deleted.name() + " is deleted");
+            printResult(Map.of("group", deleted.name(), "deleted", true), "group " + deleted.name() + " is deleted");
             return ExitStatus.OK;
         });
     }

@@ -4,7 +4,6 @@ import io.ternmq.admin.Capability;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -16,10 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern group describe}. */
@@ -33,21 +30,13 @@ import picocli.CommandLine.Parameters;
             "The lag excludes expired messages."
         },
         footer = {"", "Example:", "  tern group describe billing"})
-final class GroupDescribeCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupDescribeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupDescribeCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -59,7 +48,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
             Listing queues = queues(admin, view);
             Map<String, Object> settings = GroupOptions.fields(admin, group);
             boolean knowsClients = admin.capabilities().contains(Capability.MEMBERS);
-            PrintWriter out = context.console().out();
+            PrintWriter out = context.out();
             if (common.json()) {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 fields.put("group", group);

@@ -1,7 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -9,9 +8,7 @@ import io.ternmq.client.admin.SystemNames;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern group list}. */
@@ -22,21 +19,13 @@ import picocli.CommandLine.Option;
             "With --json it prints an array of objects: group, members, lag, retryMax."
         },
         footer = {"", "Example:", "  tern group list"})
-final class GroupListCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupListCommand extends QueueCommand {
 
     @Option(names = "--all", description = "include internal groups of the server and its clients")
     private boolean all;
 
     GroupListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -55,7 +44,7 @@ final class GroupListCommand implements Callable<Integer> {
                     listing.row(Arrays.copyOf(cells, count));
                 }
             }
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }

@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -11,9 +10,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,15 +27,7 @@ import picocli.CommandLine.Parameters;
             "  tern group reset billing --topic orders --to earliest",
             "  tern group reset billing --topic orders --to '1h ago'"
         })
-final class GroupResetCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupResetCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
@@ -55,7 +44,7 @@ final class GroupResetCommand implements Callable<Integer> {
     private String to = "";
 
     GroupResetCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -74,11 +63,10 @@ final class GroupResetCommand implements Callable<Integer> {
             // Printed before the reset, so that a user who meant a different time can abort the command or repeat it
             // with the right time.
             if (time != null) {
-                context.console()
-                        .err()
+                context.err()
                         .println("group " + group + " resumes in topic " + topic + " with messages stored since "
                                 + TimeArgument.describe(time.toEpochMilli(), nowMs));
-                context.console().err().flush();
+                context.err().flush();
             }
             print(admin, admin.offsets().forceReset(group, target, true));
             return ExitStatus.OK;
@@ -95,9 +83,9 @@ final class GroupResetCommand implements Callable<Integer> {
             fields.put("group", group);
             fields.put("topic", topic);
             fields.put("queues", queues.objects());
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
-            queues.print(false, context.console().out());
+            queues.print(false, context.out());
         }
     }
 }

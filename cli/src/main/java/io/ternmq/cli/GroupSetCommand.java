@@ -1,13 +1,10 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,15 +22,7 @@ import picocli.CommandLine.Parameters;
             "  tern group set billing --retries 3 --retry-delays 1s..10m",
             "  tern group set billing --consuming off"
         })
-final class GroupSetCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class GroupSetCommand extends QueueCommand {
 
     @Mixin
     private final GroupOptions options = new GroupOptions();
@@ -42,7 +31,7 @@ final class GroupSetCommand implements Callable<Integer> {
     private String group = "";
 
     GroupSetCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -57,12 +46,7 @@ final class GroupSetCommand implements Callable<Integer> {
                     GroupOptions.fields(admin, admin.groups().put(group, change).name());
             Map<String, Object> line = new LinkedHashMap<>(Map.of("group", group));
             line.putAll(after);
-            context.console()
-                    .out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(line)
-                                    : "group " + group + ": " + Changes.text(before, after));
+            printResult(line, "group " + group + ": " + Changes.text(before, after));
             return ExitStatus.OK;
         });
     }

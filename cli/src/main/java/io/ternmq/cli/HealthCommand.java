@@ -3,15 +3,12 @@ package io.ternmq.cli;
 import io.ternmq.Health;
 import io.ternmq.TernMQException;
 import io.ternmq.cli.client.QueueAccess;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code tern health}. */
 @Command(
@@ -22,18 +19,10 @@ import picocli.CommandLine.Mixin;
             "With --json it prints an object: status (UP, DEGRADED, DOWN), reasons."
         },
         footer = {"", "Examples:", "  tern health", "  tern health --connect jdbc:postgresql://db/shop?user=shop"})
-final class HealthCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class HealthCommand extends QueueCommand {
 
     HealthCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -43,10 +32,10 @@ final class HealthCommand implements Callable<Integer> {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("status", health.status().name());
             fields.put("reasons", health.reasons());
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
-            context.console().out().println(health.status().name().toLowerCase(Locale.ROOT));
-            health.reasons().forEach(context.console().out()::println);
+            context.out().println(health.status().name().toLowerCase(Locale.ROOT));
+            health.reasons().forEach(context.out()::println);
         }
         return health.status() == Health.Status.DOWN ? ExitStatus.FAILED : ExitStatus.OK;
     }

@@ -6,17 +6,14 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,15 +33,7 @@ import picocli.CommandLine.Parameters;
             "  tern list orders --from-time 2026-01-31T12:00:00Z --json",
             "  tern list orders --key 42"
         })
-final class ListCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class ListCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
@@ -78,7 +67,7 @@ final class ListCommand implements Callable<Integer> {
     private boolean hex;
 
     ListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -145,6 +134,6 @@ final class ListCommand implements Callable<Integer> {
     }
 
     private void show(MessageDetails message) {
-        context.console().out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
+        context.out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
     }
 }

@@ -4,6 +4,7 @@ import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.TextTable;
 import io.ternmq.cli.terminal.UsageException;
@@ -28,17 +29,10 @@ import picocli.CommandLine.Parameters;
         name = "mqtt",
         synopsisSubcommandLabel = "COMMAND",
         description = "Lists and deletes MQTT sessions, subscriptions and retained messages.")
-final class MqttCommands {
+final class MqttCommands extends HelpOption {
     private static final int TABLE_BODY_BYTES_MAX = 60;
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     MqttCommands(CommandContext context) {
         this.context = context;
@@ -191,7 +185,7 @@ final class MqttCommands {
             throws IOException {
         long countMax =
                 Ranges.check("--max", options.countMax, 0, Long.MAX_VALUE) == 0 ? Long.MAX_VALUE : options.countMax;
-        PrintWriter out = context.console().out();
+        PrintWriter out = context.out();
         return options.server.administer(context, admin -> {
             long count = 0;
             String next = "";
@@ -203,7 +197,7 @@ final class MqttCommands {
                 next = page.next();
             }
             if (next != null && count == countMax) {
-                context.console().err().println("tern mqtt: there may be more; --max 0 lists all");
+                context.err().println("tern mqtt: there may be more; --max 0 lists all");
             } else if (count == 0 && !options.common.json()) {
                 out.println("none");
             }
@@ -284,7 +278,7 @@ final class MqttCommands {
     }
 
     private int report(CommonOptions common, long deleted, String text) {
-        context.console().out().println(common.json() ? JsonText.line(Map.of("deleted", deleted)) : text);
+        context.out().println(common.json() ? JsonText.line(Map.of("deleted", deleted)) : text);
         return ExitStatus.OK;
     }
 }

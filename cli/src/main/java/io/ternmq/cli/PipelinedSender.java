@@ -65,8 +65,8 @@ final class PipelinedSender {
 
     private void notice(String text) {
         progress.clear();
-        context.console().err().println("tern pub: " + text);
-        context.console().err().flush();
+        context.err().println("tern pub: " + text);
+        context.err().flush();
     }
 
     /** @throws TernMQException if a message passed to a previous call was rejected */
@@ -88,7 +88,7 @@ final class PipelinedSender {
         while (!inFlight.isEmpty()) {
             awaitOldest();
         }
-        context.console().out().flush();
+        context.out().flush();
     }
 
     /** Flushes and prints the summary. */
@@ -97,9 +97,9 @@ final class PipelinedSender {
         progress.clear();
         if (!options.json() && sentCount != 1) {
             double seconds = (context.nanoClock().nanoTime() - startNs) / 1e9;
-            context.console().out().printf("sent %,d messages in %.1f s%n", sentCount, seconds);
+            context.out().printf("sent %,d messages in %.1f s%n", sentCount, seconds);
         }
-        context.console().out().flush();
+        context.out().flush();
     }
 
     private void awaitOldest() {
@@ -156,10 +156,9 @@ final class PipelinedSender {
         SendReceipt receipt = rawSendResult.receipt();
         sentCount++;
         if (options.json()) {
-            context.console().out().println(JsonText.line(fields(rawSendResult)));
+            context.out().println(JsonText.line(fields(rawSendResult)));
         } else if (sentCount <= SHOWN_MAX) {
-            context.console()
-                    .out()
+            context.out()
                     .println("sent " + receipt.id() + " to "
                             + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset());
         } else {

@@ -6,11 +6,9 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.mqtt.CliMqttClient;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.io.IOException;
@@ -19,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +48,7 @@ import picocli.CommandLine.Parameters;
             "  tern pub sensors/7/temp --body 21.5 --qos 1 --retain",
             "  tern --topic orders pub hello world"
         })
-final class PubCommand implements Callable<Integer> {
+final class PubCommand extends QueueCommand {
 
     private static final int DELAY_LEVEL_MAX = 18;
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
@@ -62,16 +59,8 @@ final class PubCommand implements Callable<Integer> {
      */
     private static final Duration STDIN_RETRY_DURATION = Duration.ofHours(1);
 
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
     @Mixin
     private final BodyOptions bodies = new BodyOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Mixin
     private final MqttOptions mqtt = new MqttOptions();
@@ -119,7 +108,7 @@ final class PubCommand implements Callable<Integer> {
     private @Nullable String retryFor;
 
     PubCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -162,20 +151,17 @@ final class PubCommand implements Callable<Integer> {
             }
             client.finish();
         }
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(Map.of("topic", topic, "sent", count))
-                                : "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
+        printResult(
+                Map.of("topic", topic, "sent", count),
+                "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
         return ExitStatus.OK;
     }
 
     private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender)
             throws IOException {
         if (bodies.areLines() && context.console().interactiveInput()) {
-            context.console().err().println("tern pub: each line that you type is a message; Ctrl-D ends");
-            context.console().err().flush();
+            context.err().println("tern pub: each line that you type is a message; Ctrl-D ends");
+            context.err().flush();
         }
         boolean isExport = false;
         for (boolean isFirst = true; ; isFirst = false) {

@@ -48,7 +48,7 @@ final class RedriveRun {
 
     RedriveRun(CommandContext context, ServerAdmin admin, Action action, String group, int perSecond) {
         this.action = action;
-        this.otherGroups = new OtherGroups(admin, group, context.console().err());
+        this.otherGroups = new OtherGroups(admin, group, context.err());
         this.context = context;
         this.group = group;
         this.batchSize = Math.min(perSecond, DeadLetterAdmin.OFFSETS_MAX);
@@ -155,17 +155,15 @@ final class RedriveRun {
             if (action == Action.REDRIVE) {
                 fields.put("otherGroups", otherGroups.names());
             }
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
             String topics = countByTopic.entrySet().stream()
                     .map(topic -> topic.getKey() + " " + topic.getValue())
                     .collect(Collectors.joining(", ", " (", ")"));
-            context.console()
-                    .out()
+            context.out()
                     .println(action.past + " " + count + " dead letters of group " + group
                             + (namesTopics && count > 0 ? topics : "") + ", " + left + " left");
-            failures.forEach(each -> context.console()
-                    .err()
+            failures.forEach(each -> context.err()
                     .println("offset " + each.get("offset") + "  " + each.get("id") + "  not " + action.participle
                             + ": " + each.get("reason")));
         }

@@ -9,6 +9,7 @@ import io.ternmq.Schedules;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.RawArguments;
@@ -35,18 +36,11 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         description =
                 "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
-final class ScheduleCommands {
+final class ScheduleCommands extends HelpOption {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(366);
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     ScheduleCommands(CommandContext context) {
         this.context = context;
@@ -80,7 +74,7 @@ final class ScheduleCommands {
                     one.last().map(Instant::toString).orElse(""),
                     one.problem().orElse(""));
         }
-        listing.print(common.json(), context.console().out());
+        listing.print(common.json(), context.out());
         return ExitStatus.OK;
     }
 
@@ -132,10 +126,9 @@ final class ScheduleCommands {
         Schedule zoned = zone == null ? schedule : schedule.timeZone(zone(zone));
         ScheduleStatus created = call(server, schedules -> schedules.put(zoned));
         if (common.json()) {
-            context.console().out().println(JsonText.line(fields(created)));
+            context.out().println(JsonText.line(fields(created)));
         } else {
-            context.console()
-                    .out()
+            context.out()
                     .println("schedule " + name + " sends next at "
                             + created.next().stream().map(Instant::toString).collect(Collectors.joining(", ")));
         }
@@ -227,9 +220,7 @@ final class ScheduleCommands {
             String outcome,
             Function<Schedules, ScheduleStatus> change) {
         ScheduleStatus status = call(server, change);
-        context.console()
-                .out()
-                .println(common.json() ? JsonText.line(fields(status)) : "schedule " + name + " " + outcome);
+        context.out().println(common.json() ? JsonText.line(fields(status)) : "schedule " + name + " " + outcome);
         return ExitStatus.OK;
     }
 

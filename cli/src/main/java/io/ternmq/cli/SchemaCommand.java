@@ -1,12 +1,9 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.jdbc.schema.PrintSchema;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,14 +17,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"
         })
-final class SchemaCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+final class SchemaCommand extends LeafCommand {
 
     @SuppressWarnings("unused") // for --help and --verbose
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
-
     @Parameters(paramLabel = "postgresql|mysql", description = "database type")
     private String family = "";
 
@@ -46,14 +38,13 @@ final class SchemaCommand implements Callable<Integer> {
     private int from;
 
     SchemaCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
     public Integer call() {
         try {
-            context.console()
-                    .out()
+            context.out()
                     .print(PrintSchema.script("schema", family, "--prefix", prefix, "--from", Integer.toString(from)));
         } catch (IllegalArgumentException mistake) {
             throw new UsageException(String.valueOf(mistake.getMessage()));

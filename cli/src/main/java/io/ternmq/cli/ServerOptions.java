@@ -303,8 +303,7 @@ public final class ServerOptions {
                         .await(connection.options().nameServers().addresses())
                         .get(0);
                 HostPort assumed = given.port() == NAME_SERVER_PORT ? new HostPort(given.host(), BROKER_PORT) : given;
-                context.console()
-                        .err()
+                context.err()
                         .println("tern: " + failure.getMessage() + "; trying the node " + assumed
                                 + " (--node names another)");
                 return assumed;

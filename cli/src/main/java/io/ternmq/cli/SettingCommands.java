@@ -3,6 +3,7 @@ package io.ternmq.cli;
 import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
@@ -17,17 +18,10 @@ import picocli.CommandLine.Parameters;
         name = "settings",
         synopsisSubcommandLabel = "COMMAND",
         description = "Lists the server's settings, and changes them without a restart.")
-final class SettingCommands {
+final class SettingCommands extends HelpOption {
     private static final String JSON = "With --json it prints an object: key, value, source, isLive.";
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     SettingCommands(CommandContext context) {
         this.context = context;
@@ -47,7 +41,7 @@ final class SettingCommands {
                     boolean onlyLive) {
         List<SettingView> all = server.query(context, admin -> admin.settings().list());
         listing(all.stream().filter(setting -> setting.isLive() || !onlyLive).toList())
-                .print(common.json(), context.console().out());
+                .print(common.json(), context.out());
         return ExitStatus.OK;
     }
 
@@ -83,8 +77,7 @@ final class SettingCommands {
     }
 
     private int print(SettingView setting, CommonOptions common) {
-        context.console()
-                .out()
+        context.out()
                 .println(
                         common.json()
                                 ? JsonText.line(

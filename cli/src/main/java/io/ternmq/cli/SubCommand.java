@@ -7,7 +7,6 @@ import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.mqtt.CliMqttClient;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.cli.terminal.Ranges;
@@ -18,7 +17,6 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,20 +45,12 @@ import picocli.CommandLine.Parameters;
             "  tern sub 'sensors/+/temp' --qos 1 --retain",
             "  tern --topic orders sub"
         })
-final class SubCommand implements Callable<Integer> {
+final class SubCommand extends QueueCommand {
 
     private static final Duration FOREVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
     /** How often to check whether the reader of standard output has exited. */
     private static final long POLL_INTERVAL_MS = 500;
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Mixin
     private final MqttOptions mqtt = new MqttOptions();
@@ -94,7 +84,7 @@ final class SubCommand implements Callable<Integer> {
     private String wait = "";
 
     SubCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -187,12 +177,12 @@ final class SubCommand implements Callable<Integer> {
             if (message == null) {
                 break;
             }
-            context.console().out().println(format.apply(message));
-            if (context.console().out().checkError() && !reader.isGone()) {
+            context.out().println(format.apply(message));
+            if (context.out().checkError() && !reader.isGone()) {
                 notice("cannot write to standard output");
                 return ExitStatus.FAILED;
             }
-            if (context.console().out().checkError() || !reader.hasRead(signal::isStopped)) {
+            if (context.out().checkError() || !reader.hasRead(signal::isStopped)) {
                 return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
             }
             acknowledge.accept(message);
@@ -249,7 +239,7 @@ final class SubCommand implements Callable<Integer> {
     }
 
     private void notice(String text) {
-        context.console().err().println("tern sub: " + NameEscaping.unescape(text));
-        context.console().err().flush();
+        context.err().println("tern sub: " + NameEscaping.unescape(text));
+        context.err().flush();
     }
 }

@@ -1,16 +1,13 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern timer cancel}. */
@@ -22,15 +19,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
         },
         footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
-final class TimerCancelCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TimerCancelCommand extends QueueCommand {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the messages")
     private String topic = "";
@@ -43,7 +32,7 @@ final class TimerCancelCommand implements Callable<Integer> {
     private List<String> ids = List.of();
 
     TimerCancelCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -61,10 +50,10 @@ final class TimerCancelCommand implements Callable<Integer> {
         }
         if (common.json()) {
             Map<String, Object> fields = Map.of("topic", topic, "cancelled", cancelled, "delivered", delivered);
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
-            cancelled.forEach(id -> context.console().out().println("cancelled " + id));
-            delivered.forEach(id -> context.console().err().println(id + " was delivered already"));
+            cancelled.forEach(id -> context.out().println("cancelled " + id));
+            delivered.forEach(id -> context.err().println(id + " was delivered already"));
         }
         return delivered.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }

@@ -1,7 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.TimerAdmin;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -9,10 +8,8 @@ import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.TextTable;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,16 +23,8 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
         },
         footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
-final class TimerListCommand implements Callable<Integer> {
+final class TimerListCommand extends QueueCommand {
     private static final int COUNT_MAX = 1_000;
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "only messages of this topic")
     private String topic = "";
@@ -48,7 +37,7 @@ final class TimerListCommand implements Callable<Integer> {
     private int countMax;
 
     TimerListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -61,8 +50,7 @@ final class TimerListCommand implements Callable<Integer> {
             TimerAdmin.Listing next = admin.timers().next(topic, "", countMax);
             print(next.messages());
             if (!next.complete()) {
-                context.console()
-                        .err()
+                context.err()
                         .println(
                                 "tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
             }
@@ -77,7 +65,7 @@ final class TimerListCommand implements Callable<Integer> {
                     .toArray(Column[]::new));
             messages.forEach(one ->
                     listing.row(one.topic(), one.message().id(), one.deliverAt().toEpochMilli(), one.handle()));
-            listing.print(true, context.console().out());
+            listing.print(true, context.out());
         } else {
             var table = new TextTable("DUE", "TOPIC", "ID");
             long nowMs = context.clock().time();
@@ -85,7 +73,7 @@ final class TimerListCommand implements Callable<Integer> {
                     TimeArgument.describe(one.deliverAt().toEpochMilli(), nowMs),
                     one.topic(),
                     one.message().id()));
-            table.print(context.console().out());
+            table.print(context.out());
         }
     }
 }

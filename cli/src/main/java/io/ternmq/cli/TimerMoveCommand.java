@@ -1,10 +1,8 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -24,15 +22,7 @@ import picocli.CommandLine.Parameters;
             "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --delay 15m",
             "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --now"
         })
-final class TimerMoveCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TimerMoveCommand extends QueueCommand {
 
     @Mixin
     private final RescheduleOptions newTime = new RescheduleOptions();
@@ -44,7 +34,7 @@ final class TimerMoveCommand implements Callable<Integer> {
     private String id = "";
 
     TimerMoveCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -54,11 +44,10 @@ final class TimerMoveCommand implements Callable<Integer> {
         return server.administer(context, admin -> {
             String handle = Lookups.timer(admin, topic, id).handle();
             if (!Lookups.attempt(() -> admin.timers().move(handle, Instant.ofEpochMilli(dueMs)))) {
-                context.console().err().println("tern timer move: " + id + " was delivered already");
+                context.err().println("tern timer move: " + id + " was delivered already");
                 return ExitStatus.FAILED;
             }
-            context.console()
-                    .out()
+            context.out()
                     .println(RescheduleOptions.text(
                             topic, id, dueMs, context.clock().time(), common.json()));
             return ExitStatus.OK;

@@ -4,6 +4,7 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.TokenView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
@@ -23,18 +24,11 @@ import picocli.CommandLine.Parameters;
         name = "token",
         synopsisSubcommandLabel = "COMMAND",
         description = "Lists, creates and deletes API tokens, which authenticate HTTP requests as a user.")
-final class TokenCommands {
+final class TokenCommands extends HelpOption {
     private static final Duration EXPIRY_MIN = Duration.ofMinutes(1);
     private static final Duration EXPIRY_MAX = Duration.ofDays(3_650);
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     TokenCommands(CommandContext context) {
         this.context = context;
@@ -68,7 +62,7 @@ final class TokenCommands {
                         token.createdAt(),
                         Objects.toString(token.expiresAt(), "never"));
             }
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }
@@ -109,8 +103,7 @@ final class TokenCommands {
         return server.administer(context, admin -> {
             AccountAdmin.NewToken created = admin.accounts().createToken(user, label, expiresAt);
             String id = created.view().id();
-            context.console()
-                    .out()
+            context.out()
                     .println(
                             common.json()
                                     ? JsonText.line(Map.of("secret", created.token(), "token", id))
@@ -134,8 +127,7 @@ final class TokenCommands {
             throws IOException {
         return server.administer(context, admin -> {
             String deleted = admin.accounts().deleteToken(id).id();
-            context.console()
-                    .out()
+            context.out()
                     .println(
                             common.json()
                                     ? JsonText.line(Map.of("token", deleted))

@@ -2,14 +2,12 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,15 +26,7 @@ import picocli.CommandLine.Parameters;
             "  tern topic create steps --type fifo",
             "  tern topic create prices --cleanup compaction"
         })
-final class TopicCreateCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicCreateCommand extends QueueCommand {
 
     @Mixin
     private final TopicOptions options = new TopicOptions();
@@ -45,7 +35,7 @@ final class TopicCreateCommand implements Callable<Integer> {
     private String topic = "";
 
     TopicCreateCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -57,8 +47,7 @@ final class TopicCreateCommand implements Callable<Integer> {
             TopicView after = known.isPresent()
                     ? TopicOptions.update(admin, known.get(), change)
                     : admin.topics().put(topic, TopicOptions.forNewTopic(change, server));
-            known.ifPresent(before -> context.console()
-                    .err()
+            known.ifPresent(before -> context.err()
                     .println("topic " + topic + " already exists: "
                             + Changes.text(TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));
             print(after, known.isEmpty());
@@ -74,10 +63,9 @@ final class TopicCreateCommand implements Callable<Integer> {
             fields.put("queues", view.partitions());
             type.ifPresent(one -> fields.put("type", one));
             fields.put("created", created);
-            context.console().out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(fields));
         } else {
-            context.console()
-                    .out()
+            context.out()
                     .println("topic " + topic + " has " + view.partitions() + " queues"
                             + type.map(one -> " for " + one + " messages").orElse(""));
         }

@@ -1,14 +1,10 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,15 +16,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, deleted."
         },
         footer = {"", "Example:", "  tern topic delete orders"})
-final class TopicDeleteCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicDeleteCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
@@ -38,7 +26,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
     private boolean yes;
 
     TopicDeleteCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -47,12 +35,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
         return server.administer(context, admin -> {
             TopicView deleted =
                     admin.topics().delete(Lookups.topic(admin, topic).name());
-            context.console()
-                    .out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(Map.of("topic", deleted.name(), "deleted", true))
-                                    : "topic " + deleted.name() + " is deleted");
+            printResult(Map.of("topic", deleted.name(), "deleted", true), "topic " + deleted.name() + " is deleted");
             return ExitStatus.OK;
         });
     }

@@ -4,7 +4,6 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -12,9 +11,7 @@ import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern topic describe}. */
@@ -27,21 +24,13 @@ import picocli.CommandLine.Parameters;
                     + " retention, retentionSize, queues (objects: broker, queue, first, end, messages)."
         },
         footer = {"", "Example:", "  tern topic describe orders"})
-final class TopicDescribeCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicDescribeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     TopicDescribeCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -84,12 +73,11 @@ final class TopicDescribeCommand implements Callable<Integer> {
         // Removes the queue count, so that the list of queues, which has the same key, comes last in the JSON object.
         fields.remove("queues");
         fields.put("queues", queues.objects());
-        context.console().out().println(JsonText.line(fields));
+        context.out().println(JsonText.line(fields));
     }
 
     private void printText(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
-        context.console()
-                .out()
+        context.out()
                 .println("topic " + topic + ": " + queues.size() + " queues, "
                         + (Lookups.hasSettings(admin) ? TopicOptions.permission(view) + ", " : "")
                         + view.messages() + " messages"
@@ -100,6 +88,6 @@ final class TopicDescribeCommand implements Callable<Integer> {
                         + TopicOptions.deduplication(view)
                                 .map(window -> ", stores each id once within " + window)
                                 .orElse(""));
-        queues.print(false, context.console().out());
+        queues.print(false, context.out());
     }
 }

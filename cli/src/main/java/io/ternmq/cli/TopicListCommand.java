@@ -1,7 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -9,9 +8,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern topic list}. */
@@ -19,21 +16,13 @@ import picocli.CommandLine.Option;
         name = "list",
         description = {"Lists the topics.", "With --json it prints an array of objects: topic, queues, permission."},
         footer = {"", "Example:", "  tern topic list --json"})
-final class TopicListCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicListCommand extends QueueCommand {
 
     @Option(names = "--all", description = "include retry, dead-letter and internal topics")
     private boolean all;
 
     TopicListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -53,7 +42,7 @@ final class TopicListCommand implements Callable<Integer> {
                     new Column("PERMISSION", "permission"));
             topics.forEach((name, topic) ->
                     listing.row(name, queueCounts.getOrDefault(name, 0), TopicOptions.permission(topic)));
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }

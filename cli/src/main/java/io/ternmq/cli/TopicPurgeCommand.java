@@ -1,15 +1,11 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,14 +18,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, purged."
         },
         footer = {"", "Example:", "  tern topic purge orders --yes"})
-final class TopicPurgeCommand implements Callable<Integer> {
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicPurgeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
@@ -38,7 +27,7 @@ final class TopicPurgeCommand implements Callable<Integer> {
     private boolean yes;
 
     TopicPurgeCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -50,17 +39,14 @@ final class TopicPurgeCommand implements Callable<Integer> {
         return server.administer(context, admin -> {
             long count = Lookups.topic(admin, topic).messages();
             if (!yes && !DlqPurgeCommand.isConfirmed(context, count + " messages of topic " + topic)) {
-                context.console().err().println("nothing was purged");
+                context.err().println("nothing was purged");
                 return ExitStatus.FAILED;
             }
             long purged = admin.topics().purge(topic);
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("topic", topic);
             fields.put("purged", purged);
-            context.console()
-                    .out()
-                    .println(
-                            common.json() ? JsonText.line(fields) : "purged " + purged + " messages of topic " + topic);
+            printResult(fields, "purged " + purged + " messages of topic " + topic);
             return ExitStatus.OK;
         });
     }

@@ -2,13 +2,10 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,15 +26,7 @@ import picocli.CommandLine.Parameters;
             "  tern topic set orders --retention 90d --retention-size 10g",
             "  tern topic set orders --permission read-only"
         })
-final class TopicSetCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class TopicSetCommand extends QueueCommand {
 
     @Mixin
     private final TopicOptions options = new TopicOptions();
@@ -46,7 +35,7 @@ final class TopicSetCommand implements Callable<Integer> {
     private String topic = "";
 
     TopicSetCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -65,8 +54,6 @@ final class TopicSetCommand implements Callable<Integer> {
     private void print(Map<String, Object> before, Map<String, Object> after) {
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("topic", topic));
         fields.putAll(after);
-        context.console()
-                .out()
-                .println(common.json() ? JsonText.line(fields) : "topic " + topic + ": " + Changes.text(before, after));
+        printResult(fields, "topic " + topic + ": " + Changes.text(before, after));
     }
 }

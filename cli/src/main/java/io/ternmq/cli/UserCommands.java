@@ -10,6 +10,7 @@ import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
@@ -36,18 +37,11 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         description = "Lists, creates, changes and deletes users. Once a user exists, the server requires "
                 + "authentication.")
-final class UserCommands {
+final class UserCommands extends HelpOption {
     private static final int SECRET_BYTES = 24;
     private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
 
     private final CommandContext context;
-
-    @SuppressWarnings("unused") // read by picocli
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
 
     UserCommands(CommandContext context) {
         this.context = context;
@@ -78,7 +72,7 @@ final class UserCommands {
                         user.hasSecret(),
                         common.json() ? grants(user) : String.join(" ", grants(user)));
             }
-            listing.print(common.json(), context.console().out());
+            listing.print(common.json(), context.out());
             return ExitStatus.OK;
         });
     }
@@ -137,7 +131,7 @@ final class UserCommands {
             }
             print(common, created, "user " + name + " is created, role " + created.get("role"));
             if (!common.json() && created.containsKey("secret")) {
-                context.console().out().println("secret  " + secret + "  (it is not shown again)");
+                context.out().println("secret  " + secret + "  (it is not shown again)");
             }
             return ExitStatus.OK;
         });
@@ -155,7 +149,7 @@ final class UserCommands {
             CredentialsFile.write(file, credentials);
             return true;
         } catch (IOException unwritable) {
-            context.console().err().println("tern user create: --save: " + unwritable + "; here is the secret instead");
+            context.err().println("tern user create: --save: " + unwritable + "; here is the secret instead");
             return false;
         }
     }
@@ -231,7 +225,7 @@ final class UserCommands {
             @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial)
             throws IOException {
         PlainAcl found = PlainAcl.read(file);
-        found.warnings().forEach(warning -> context.console().err().println("not imported: " + warning));
+        found.warnings().forEach(warning -> context.err().println("not imported: " + warning));
         int status = isTrial
                 ? ExitStatus.OK
                 : server.administer(context, admin -> {
@@ -247,12 +241,12 @@ final class UserCommands {
                         user.name(),
                         user.fields().getOrDefault("role", ""),
                         user.fields().getOrDefault("grants", "")));
-        listing.print(common.json(), context.console().out());
+        listing.print(common.json(), context.out());
         return status;
     }
 
     private void print(CommonOptions common, Map<String, Object> user, String text) {
-        context.console().out().println(common.json() ? JsonText.line(user) : text);
+        context.out().println(common.json() ? JsonText.line(user) : text);
     }
 
     static Map<String, Object> fields(AccountView user) {

@@ -6,8 +6,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.BackupWait;
 import io.ternmq.cli.Amounts;
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.ServerOptions;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.Ranges;
@@ -22,11 +21,9 @@ import io.ternmq.node.backup.BackupWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,17 +43,9 @@ import picocli.CommandLine.Parameters;
             "  tern backup s3+https://s3.example.com/backups/tern",
             "  tern backup verify /mnt/backups/tern"
         })
-final class BackupCommand implements Callable<Integer> {
+final class BackupCommand extends QueueCommand {
     private static final Quantity RATE =
             Quantity.bytes(BackupSettings.RATE_MIN, 1L << 40).orZeroFor("no limit");
-
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(arity = "0..1", paramLabel = "DEST", description = BackupText.STORE)
     private @Nullable String destination;
@@ -74,7 +63,7 @@ final class BackupCommand implements Callable<Integer> {
     private @Nullable Integer keep;
 
     BackupCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -126,7 +115,7 @@ final class BackupCommand implements Callable<Integer> {
 
     private int print(BackupWriter.Result result) {
         BackupSummary backup = result.backup();
-        PrintWriter out = context.console().out();
+        PrintWriter out = context.out();
         if (common.json()) {
             out.println(JsonText.line(BackupText.fields(backup)));
         } else {
@@ -143,7 +132,7 @@ final class BackupCommand implements Callable<Integer> {
             }
         }
         if (result.warning() != null) {
-            context.console().err().println("tern backup: " + result.warning());
+            context.err().println("tern backup: " + result.warning());
         }
         return result.warning() == null ? ExitStatus.OK : ExitStatus.FAILED;
     }

@@ -1,16 +1,13 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.ServerOptions;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.QueueCommand;
 import io.ternmq.node.backup.BackupCatalog;
 import io.ternmq.node.backup.BackupCatalog.Checked;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern backup list}. */
@@ -22,20 +19,13 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
         footer = {"", "Examples:", "  tern backup list /mnt/backups/tern", "  tern backup list --connect host:9876"})
-final class BackupListCommand implements Callable<Integer> {
-    private final CommandContext context;
-
-    @Mixin
-    private final ServerOptions server = new ServerOptions();
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class BackupListCommand extends QueueCommand {
 
     @Parameters(arity = "0..1", paramLabel = "SOURCE", description = BackupText.STORE)
     private @Nullable String source;
 
     BackupListCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override

@@ -1,18 +1,15 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.node.backup.BackupCatalog;
 import io.ternmq.node.backup.BackupSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,11 +22,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: deleted."
         },
         footer = {"", "Examples:", "  tern backup prune /mnt/backups/tern --keep 7"})
-final class BackupPruneCommand implements Callable<Integer> {
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class BackupPruneCommand extends LeafCommand {
 
     @Parameters(paramLabel = "DEST", description = BackupText.STORE)
     private String destination = "";
@@ -38,7 +31,7 @@ final class BackupPruneCommand implements Callable<Integer> {
     private int keep;
 
     BackupPruneCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -46,7 +39,7 @@ final class BackupPruneCommand implements Callable<Integer> {
         Ranges.check("--keep", keep, 1, BackupSettings.KEEP_MAX);
         List<String> deleted = new BackupCatalog(BackupText.store(destination, context)).prune(keep);
         String text = "Deleted " + (deleted.isEmpty() ? "no backup" : String.join(", ", deleted));
-        context.console().out().println(common.json() ? JsonText.line(Map.of("deleted", deleted)) : text);
+        printResult(Map.of("deleted", deleted), text);
         return ExitStatus.OK;
     }
 }

@@ -78,15 +78,15 @@ final class BackupText {
             }
         }
         if (json) {
-            context.console().out().println(JsonText.line(objects));
+            context.out().println(JsonText.line(objects));
         } else {
-            table.print(context.console().out());
+            table.print(context.out());
         }
         List<String> problems = backups.stream()
                 .flatMap(backup -> backup.problems().stream())
                 .distinct()
                 .toList();
-        problems.forEach(context.console().err()::println);
+        problems.forEach(context.err()::println);
         return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 }

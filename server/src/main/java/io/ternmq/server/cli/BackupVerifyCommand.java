@@ -1,17 +1,15 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.node.backup.BackupCatalog;
 import io.ternmq.node.backup.BackupCatalog.Checked;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,11 +22,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
         footer = {"", "Examples:", "  tern backup verify /mnt/backups/tern"})
-final class BackupVerifyCommand implements Callable<Integer> {
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class BackupVerifyCommand extends LeafCommand {
 
     @Parameters(paramLabel = "SOURCE", description = BackupText.STORE)
     private String source = "";
@@ -37,7 +31,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     private @Nullable String id;
 
     BackupVerifyCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -48,17 +42,15 @@ final class BackupVerifyCommand implements Callable<Integer> {
         line.clear();
         int status = BackupText.print(backups, common.json(), context);
         if (status == ExitStatus.OK && !common.json()) {
-            context.console().out().println("Every file matches its checksum");
+            context.out().println("Every file matches its checksum");
         }
         try {
             if (catalog.markCorrupt()) {
-                context.console()
-                        .err()
+                context.err()
                         .println("Take a backup now: it copies these parts again if the server still has their data");
             }
         } catch (IOException e) {
-            context.console()
-                    .err()
+            context.err()
                     .println(
                             "Cannot mark these parts: " + e.getMessage()
                                     + ". Move them elsewhere, and the next backup copies them again if the server still has their data");

@@ -1,15 +1,13 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,21 +22,16 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: node, added."
         },
         footer = {"", "Example:", "  tern cluster add 10.0.0.4:10911"})
-final class ClusterAddCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+final class ClusterAddCommand extends LeafCommand {
 
     @Mixin
     private final NodeOptions node;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "ADDRESS", description = "broker address of the new node")
     private String added = "";
 
     ClusterAddCommand(CommandContext context) {
-        this.context = context;
+        super(context);
         this.node = new NodeOptions(context);
     }
 
@@ -50,20 +43,13 @@ final class ClusterAddCommand implements Callable<Integer> {
             while (!hasJoined(nodeAddress, cluster)) {
                 if (!hintPrinted) {
                     hintPrinted = true;
-                    context.console()
-                            .err()
-                            .println("Waiting for " + nodeAddress + ". Start it there with an empty directory:");
-                    context.console().err().println(command(nodeAddress));
+                    context.err().println("Waiting for " + nodeAddress + ". Start it there with an empty directory:");
+                    context.err().println(command(nodeAddress));
                 }
                 TimeUnit.SECONDS.sleep(1); // there is no notification when the node is up, so poll
             }
         }
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(Map.of("node", nodeAddress.toString(), "added", true))
-                                : nodeAddress + " belongs to the cluster");
+        printResult(Map.of("node", nodeAddress.toString(), "added", true), nodeAddress + " belongs to the cluster");
         return ExitStatus.OK;
     }
 

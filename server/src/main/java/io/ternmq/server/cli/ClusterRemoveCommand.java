@@ -1,14 +1,12 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,21 +19,16 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: node, removed."
         },
         footer = {"", "Example:", "  tern cluster remove 10.0.0.3:10911"})
-final class ClusterRemoveCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+final class ClusterRemoveCommand extends LeafCommand {
 
     @Mixin
     private final NodeOptions node;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "ADDRESS", description = "broker address of the node")
     private String gone = "";
 
     ClusterRemoveCommand(CommandContext context) {
-        this.context = context;
+        super(context);
         this.node = new NodeOptions(context);
     }
 
@@ -45,12 +38,8 @@ final class ClusterRemoveCommand implements Callable<Integer> {
         try (ShardsControl cluster = node.connect()) {
             cluster.remove(nodeAddress);
         }
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(Map.of("node", nodeAddress.toString(), "removed", true))
-                                : nodeAddress + " was removed from the cluster");
+        printResult(
+                Map.of("node", nodeAddress.toString(), "removed", true), nodeAddress + " was removed from the cluster");
         return ExitStatus.OK;
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.cluster.config.ClusterLayout;
@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tern cluster rescue}. */
@@ -30,12 +28,7 @@ import picocli.CommandLine.Option;
                     + " --yes."
         },
         footer = {"", "Examples:", "  tern cluster rescue --data data", "  tern cluster rescue --data data --yes"})
-final class ClusterRescueCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class ClusterRescueCommand extends LeafCommand {
 
     @Option(
             names = "--data",
@@ -48,7 +41,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
     private boolean leaves;
 
     ClusterRescueCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -65,7 +58,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
                 found.set(i, ClusteredServer.rescue(new SettingsReader().settings(), directories.get(i), true));
             }
         }
-        context.console().out().println(common.json() ? json(found) : text(found));
+        context.out().println(common.json() ? json(found) : text(found));
         return ExitStatus.OK;
     }
 

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
@@ -11,7 +11,6 @@ import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,7 +30,7 @@ import picocli.CommandLine.Mixin;
             "Example:",
             "  tern cluster status --node 127.0.0.1:10911"
         })
-final class ClusterStatusCommand implements Callable<Integer> {
+final class ClusterStatusCommand extends LeafCommand {
     private static final List<Column> COLUMNS = List.of(
             new Column("NODE", "address"),
             new Column("ROLE", "role"),
@@ -40,16 +39,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
             new Column("BEHIND", "behind"),
             new Column("LOG BYTES", "logBytes"));
 
-    private final CommandContext context;
-
     @Mixin
     private final NodeOptions node;
 
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
-
     ClusterStatusCommand(CommandContext context) {
-        this.context = context;
+        super(context);
         this.node = new NodeOptions(context);
     }
 
@@ -76,8 +70,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
                     problems.add(isSingleShard ? "there is no leader" : "shard " + number + " has no leader");
                 }
             }
-            listing.print(common.json(), context.console().out());
-            problems.forEach(problem -> context.console().err().println("tern cluster status: " + problem));
+            listing.print(common.json(), context.out());
+            problems.forEach(problem -> context.err().println("tern cluster status: " + problem));
             return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
         }
     }

@@ -1,14 +1,12 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,21 +20,16 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: leader."
         },
         footer = {"", "Example:", "  tern cluster transfer 10.0.0.2:10911"})
-final class ClusterTransferCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+final class ClusterTransferCommand extends LeafCommand {
 
     @Mixin
     private final NodeOptions node;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "ADDRESS", description = "broker address of the new leader")
     private String to = "";
 
     ClusterTransferCommand(CommandContext context) {
-        this.context = context;
+        super(context);
         this.node = new NodeOptions(context);
     }
 
@@ -46,9 +39,7 @@ final class ClusterTransferCommand implements Callable<Integer> {
         try (ShardsControl cluster = node.connect()) {
             cluster.transfer(target);
         }
-        context.console()
-                .out()
-                .println(common.json() ? JsonText.line(Map.of("leader", target.toString())) : target + " leads");
+        printResult(Map.of("leader", target.toString()), target + " leads");
         return ExitStatus.OK;
     }
 }

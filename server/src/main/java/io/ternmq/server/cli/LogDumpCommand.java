@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
@@ -11,9 +11,7 @@ import io.ternmq.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,12 +27,7 @@ import picocli.CommandLine.Parameters;
             "Fails if it finds corruption."
         },
         footer = {"", "Examples:", "  tern log dump data", "  tern log dump data --from 1048576 --max 100 --json"})
-final class LogDumpCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
+final class LogDumpCommand extends LeafCommand {
 
     @Parameters(paramLabel = "DATA_DIR", description = "the server's data directory")
     private Path dataDir = Path.of("");
@@ -50,7 +43,7 @@ final class LogDumpCommand implements Callable<Integer> {
     private long countMax;
 
     LogDumpCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -62,18 +55,15 @@ final class LogDumpCommand implements Callable<Integer> {
             throw new UsageException(
                     "DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
         }
-        var printer =
-                new LogDumpPrinter(context.console().out(), common.json(), countMax == 0 ? Long.MAX_VALUE : countMax);
+        var printer = new LogDumpPrinter(context.out(), common.json(), countMax == 0 ? Long.MAX_VALUE : countMax);
         try (LogDump dump = LogDump.open(DiskDirectory.open(shard))) {
             dump.visit(from, printer);
         }
         if (printer.corruptPosition() < 0) {
             return ExitStatus.OK;
         }
-        context.console().out().flush();
-        context.console()
-                .err()
-                .println("tern log dump: the log is corrupt, first at position " + printer.corruptPosition());
+        context.out().flush();
+        context.err().println("tern log dump: the log is corrupt, first at position " + printer.corruptPosition());
         return ExitStatus.FAILED;
     }
 }

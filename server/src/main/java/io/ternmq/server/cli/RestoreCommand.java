@@ -3,8 +3,8 @@ package io.ternmq.server.cli;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.cli.Amounts;
 import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.TimeArgument;
-import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.UsageException;
@@ -20,10 +20,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,13 +40,8 @@ import picocli.CommandLine.Parameters;
             "  tern restore /mnt/backups/tern --data restored",
             "  tern restore /mnt/backups/tern --data restored --until '10m ago'"
         })
-final class RestoreCommand implements Callable<Integer> {
+final class RestoreCommand extends LeafCommand {
     private static final Duration HOLD_MAX = Duration.ofDays(3_650);
-
-    private final CommandContext context;
-
-    @Mixin
-    private final CommonOptions common = new CommonOptions();
 
     @Parameters(paramLabel = "SOURCE", description = BackupText.STORE)
     private String source = "";
@@ -85,7 +78,7 @@ final class RestoreCommand implements Callable<Integer> {
     private String hold = "";
 
     RestoreCommand(CommandContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
@@ -136,8 +129,8 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private void print(BackupSummary backup, Instant time, long holdUntilMs, List<String> corruption) {
-        PrintWriter out = context.console().out();
-        corruption.forEach(problem -> context.console().err().println("The backed-up log was corrupt: " + problem));
+        PrintWriter out = context.out();
+        corruption.forEach(problem -> context.err().println("The backed-up log was corrupt: " + problem));
         if (common.json()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("backup", backup.id());
