@@ -44,15 +44,6 @@ final class EmbeddedTopics {
         return access.shard().catalog().topic(name);
     }
 
-    /** @throws InvalidRequestException if the partition does not exist */
-    Topic get(Partition partition) {
-        Topic topic = find(partition.topic());
-        if (topic == null || !topic.hasQueue(partition.id())) {
-            throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
-        }
-        return topic;
-    }
-
     CompletableFuture<List<Partition>> writable(String name) {
         Topic topic = find(name);
         return topic == null ? getOrCreate(name).thenCompose(this::writable) : writable(topic);

@@ -76,7 +76,7 @@ record Database(
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
             borrowedConnection.with(newest);
             ConnectionSource plain = () -> address.connect(false);
-            Schema schema = new Schema(plain, newest, settings.prefix());
+            Schema schema = new Schema(newest, settings.prefix());
             int version = schema.prepare(connection, settings.createsSchema());
             hidden = schema.hidden();
             dialect = dialect(product, settings.prefix(), version);

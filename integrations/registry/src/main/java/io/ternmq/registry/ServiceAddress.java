@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,10 +41,6 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
     public ServiceAddress {
         servers = List.copyOf(servers);
         options = Collections.unmodifiableMap(new TreeMap<>(options));
-    }
-
-    public static Set<String> schemes() {
-        return Stream.of(RegistryKind.values()).map(RegistryKind::scheme).collect(Collectors.toUnmodifiableSet());
     }
 
     /**

@@ -118,10 +118,6 @@ public final class Authentication {
         };
     }
 
-    public AccessMode mode() {
-        return mode;
-    }
-
     /** Returns the principal of a client that presents no credentials. */
     public Principal anonymous() {
         return isRequired() ? Principal.UNAUTHENTICATED : Principal.ANONYMOUS;

@@ -111,11 +111,6 @@ record ResendRequest(
     }
 
     @Override
-    public String producerGroup() {
-        return "";
-    }
-
-    @Override
     public void next(MessageFields fields) {
         UnsafeBuffer bytes = new UnsafeBuffer(body);
         fields.flag(flag)

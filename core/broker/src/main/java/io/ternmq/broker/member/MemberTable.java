@@ -60,9 +60,5 @@ final class MemberTable {
         return byConnection.isEmpty();
     }
 
-    int size() {
-        return byConnection.size();
-    }
-
     private record Entry(Member member, long lastHeartbeatMs) {}
 }

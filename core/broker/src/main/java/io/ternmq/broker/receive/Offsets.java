@@ -15,7 +15,6 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
 import java.util.function.Function;
 
@@ -53,31 +52,6 @@ public final class Offsets {
                 StateCommands.readProgress(
                         progress -> progress.get(group, topic, queueId), new LoopCallback<>(client, callback)),
                 callback);
-    }
-
-    /** Queries a group's lag on a topic; {@link #NONE} if it has no committed offset there. */
-    public void backlog(Client client, String group, String topicName, Callback<Long> callback) {
-        client.principal().requireViewGroup(group);
-        client.principal().requireViewTopic(topicName);
-        ConsumeService.submit(
-                client,
-                StateCommands.readProgress(
-                        progress -> backlog(progress, group, topicName), new LoopCallback<>(client, callback)),
-                callback);
-    }
-
-    private long backlog(PendingProgress progress, String group, String topicName) {
-        Topic topic = shard.catalog().topic(topicName);
-        long all = 0;
-        boolean hasCommitted = false;
-        for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
-            long offset = progress.get(group, topicName, queueId);
-            int queueNo = topic.queueNo(queueId);
-            hasCommitted |= offset != NONE;
-            all += shard.queues().maxOffset(queueNo)
-                    - Math.max(offset, shard.queues().minOffset(queueNo));
-        }
-        return hasCommitted ? all : NONE;
     }
 
     /**

@@ -41,11 +41,6 @@ record ScheduledMessage(ScheduleStore.TickMessage tick, AppendRule alongside) im
     }
 
     @Override
-    public String producerGroup() {
-        return "";
-    }
-
-    @Override
     public String template() {
         return Names.TEMPLATE_TOPIC;
     }

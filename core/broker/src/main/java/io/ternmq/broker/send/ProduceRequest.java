@@ -42,7 +42,9 @@ public interface ProduceRequest {
     void next(MessageFields message);
 
     /** Returns the producer group that receives transaction checks. */
-    String producerGroup();
+    default String producerGroup() {
+        return "";
+    }
 
     /**
      * Returns the retry limit for a message that a consumer sends to its retry topic; negative to use the group's

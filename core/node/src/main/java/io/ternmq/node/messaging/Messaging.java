@@ -38,8 +38,7 @@ public final class Messaging {
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
                 AwaitDeliverable.class,
-                SettleLease.class,
-                RemovePoller.class);
+                SettleLease.class);
     }
 
     public int shardCount() {
@@ -122,14 +121,6 @@ public final class Messaging {
                     "lease: of shard " + lease.shard() + " (expected: 0.." + (router.count() - 1) + ")"));
         } else {
             var unused = router.shard(lease.shard()).call(caller, new SettleLease(lease, settlement, member), callback);
-        }
-    }
-
-    /** Removes a {@link PollingMember} from the group's member lists. Its leases stay valid. */
-    public void leave(Caller caller, String group, String clientId) {
-        RemovePoller request = new RemovePoller(group, clientId);
-        for (ShardHandle shard : router.shards()) {
-            var unused = shard.call(caller, request, request);
         }
     }
 }

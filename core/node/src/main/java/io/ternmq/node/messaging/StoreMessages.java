@@ -85,11 +85,6 @@ record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent>
         }
 
         @Override
-        public String producerGroup() {
-            return "";
-        }
-
-        @Override
         public @Nullable String template() {
             return mayCreate ? Names.TEMPLATE_TOPIC : null;
         }

@@ -52,10 +52,6 @@ public final class PropertyScanner {
         return true;
     }
 
-    public int nameIndex() {
-        return nameIndex;
-    }
-
     public int nameLength() {
         return valueIndex - 1 - nameIndex;
     }

@@ -48,11 +48,6 @@ public record TopicFilter(List<String> levels) {
                 : null;
     }
 
-    /** Returns whether the filter has no wildcards. */
-    public boolean isExact() {
-        return !levels.contains(SINGLE_LEVEL) && !levels.contains(MULTI_LEVEL);
-    }
-
     /** Returns the broker topic that the filter selects, or null if it starts with a wildcard. */
     public @Nullable String brokerTopic() {
         String first = levels.get(0);

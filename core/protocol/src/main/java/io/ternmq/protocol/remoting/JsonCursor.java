@@ -28,10 +28,6 @@ final class JsonCursor {
         return textEnd;
     }
 
-    boolean isQuoted() {
-        return quoted;
-    }
-
     boolean isNull() {
         return !quoted && bytes[textBegin] == 'n';
     }

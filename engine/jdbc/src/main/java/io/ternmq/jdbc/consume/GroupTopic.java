@@ -127,10 +127,6 @@ final class GroupTopic {
         return members == 0;
     }
 
-    synchronized boolean hasMembers() {
-        return members > 0;
-    }
-
     /** Returns whether messages should be prefetched. */
     synchronized boolean wantsRows() {
         return !pendingReceives.isEmpty()

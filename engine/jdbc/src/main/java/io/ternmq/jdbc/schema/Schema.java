@@ -33,29 +33,17 @@ public final class Schema {
 
     private static final int PROCEDURE_MISSING = 1305;
 
-    private final ConnectionSource source;
     private final Dialect dialect;
     private final String prefix;
     private final int newest;
     private final boolean isPostgres;
     private Optional<String> hidden = Optional.empty();
 
-    public Schema(ConnectionSource source, Dialect dialect, String prefix) {
-        this.source = source;
+    public Schema(Dialect dialect, String prefix) {
         this.dialect = dialect;
         this.prefix = prefix;
         this.newest = SchemaScripts.newest(dialect.family());
         this.isPostgres = dialect.family().equals("postgresql");
-    }
-
-    /** Like {@link #prepare(Connection, boolean)}, on a new connection. */
-    public int prepare(boolean creates) {
-        try (Connection connection = source.open()) {
-            connection.setAutoCommit(true);
-            return prepare(connection, creates);
-        } catch (SQLException e) {
-            throw failure(e);
-        }
     }
 
     /**

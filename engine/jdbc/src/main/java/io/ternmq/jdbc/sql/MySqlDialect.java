@@ -34,15 +34,6 @@ public final class MySqlDialect implements Dialect {
     private final PacketLimit packet = new PacketLimit();
 
     /**
-     * Creates the dialect for schema version 1, whose connections need {@code allowMultiQueries}.
-     *
-     * @param prefix of the table names, such as {@code tern_}
-     */
-    public MySqlDialect(String prefix) {
-        this(prefix, 1);
-    }
-
-    /**
      * Creates the dialect for a schema version.
      *
      * @param prefix  of the table names, such as {@code tern_}

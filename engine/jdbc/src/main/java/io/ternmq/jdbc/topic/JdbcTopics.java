@@ -239,32 +239,6 @@ public final class JdbcTopics {
         });
     }
 
-    /** Lists the topic names in order, without system topics. */
-    public CompletableFuture<List<String>> names() {
-        return session.submit(
-                "listing topics",
-                connection -> names(connection, "tern_topic").stream()
-                        .filter(name -> !JdbcNames.isHidden(name))
-                        .toList());
-    }
-
-    /** Lists the topic names in order, including system topics. */
-    public CompletableFuture<List<String>> allNames() {
-        return session.submit("listing topics", connection -> names(connection, "tern_topic"));
-    }
-
-    private List<String> names(Connection connection, String table) throws SQLException {
-        List<String> names = new ArrayList<>();
-        try (PreparedStatement statement =
-                        connection.prepareStatement(dialect.sql("SELECT name FROM " + table + " ORDER BY name"));
-                ResultSet rows = statement.executeQuery()) {
-            while (rows.next()) {
-                names.add(rows.getString(1));
-            }
-        }
-        return names;
-    }
-
     /** Reloads all cached topics, on the thread that holds the connection. */
     public void refresh(Connection connection) throws SQLException {
         for (String name : List.copyOf(known.keySet())) {
@@ -432,11 +406,6 @@ public final class JdbcTopics {
         }
         groups.put(found.get(0));
         return found.get(0);
-    }
-
-    /** Lists the group names in order. */
-    public CompletableFuture<List<String>> groupNames() {
-        return session.submit("listing groups", connection -> names(connection, "tern_grp"));
     }
 
     /**

@@ -105,10 +105,6 @@ public final class ClientSession implements DuplexConnection {
         return role.topics().contains(topic);
     }
 
-    TelemetryStream stream() {
-        return stream;
-    }
-
     @Override
     public boolean isOpen() {
         return !isTerminated && stream.isOpen();

@@ -49,11 +49,6 @@ final class FastPathProduceRequest implements ProduceRequest {
     }
 
     @Override
-    public String producerGroup() {
-        return "";
-    }
-
-    @Override
     public String template() {
         return Names.TEMPLATE_TOPIC;
     }
