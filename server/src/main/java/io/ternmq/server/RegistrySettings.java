@@ -136,7 +136,7 @@ final class RegistrySettings {
         try {
             changed = accept(text, address.toString());
         } catch (SettingException invalid) {
-            LOG.error("Rejected the change of the settings at {} as a whole: {}", address, invalid.getMessage());
+            LOG.error("Rejected all changed settings at {}: {}", address, invalid.getMessage());
             return;
         }
         List<String> pending = ServerSetting.all().stream()

@@ -164,7 +164,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
             try {
                 return request.apply(nowMs);
             } catch (ScheduleTable.StaleException e) {
-                LOG.debug("Repeating a request: its schedule was {}", e.getMessage());
+                LOG.debug("Retrying a request because its schedule was {}", e.getMessage());
             } finally {
                 wakeAt(table.dueMs());
             }

@@ -3,7 +3,6 @@ package io.ternmq.jdbc;
 import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.schema.Schema;
 import io.ternmq.jdbc.sql.BorrowedConnection;
-import io.ternmq.jdbc.sql.ConnectionSource;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -75,7 +74,6 @@ record Database(
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
             borrowedConnection.with(newest);
-            ConnectionSource plain = () -> address.connect(false);
             Schema schema = new Schema(newest, settings.prefix());
             int version = schema.prepare(connection, settings.createsSchema());
             hidden = schema.hidden();

@@ -73,8 +73,8 @@ final class LogTable {
             if (!isWarned) {
                 isWarned = true;
                 LOG.warn(
-                        "Old messages are deleted row by row, which costs as much as storing them: the user may "
-                                + "not empty the table {} (expected: the right to {}): {}",
+                        "Deleting old messages row by row, which is slow, because the database user may "
+                                + "not truncate the table {} (expected: the {} privilege): {}",
                         dialect.sql(table),
                         dialect.family().equals("mysql") ? "DROP" : "TRUNCATE",
                         e.getMessage());

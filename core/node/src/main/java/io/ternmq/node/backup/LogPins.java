@@ -156,7 +156,7 @@ final class LogPins implements AutoCloseable {
         for (long id : List.copyOf(pins.keySet())) {
             if (nowMs - Objects.requireNonNull(pins.get(id)).usedMs > IDLE_MS_MAX) {
                 LOG.warn(
-                        "A backup has stopped reading {}; its log is released",
+                        "A backup of {} has been idle for too long; unpinning the log",
                         shard.identity().brokerName());
                 release(id);
             }

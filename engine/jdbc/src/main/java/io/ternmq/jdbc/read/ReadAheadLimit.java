@@ -19,7 +19,7 @@ public final class ReadAheadLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadAheadLimit.class);
 
-    /** One group's topic may take this fraction of the limit. */
+    /** One group may use the limit divided by this number for one topic. */
     private static final int SHARES = 4;
 
     private final long bytesMax;
@@ -34,18 +34,18 @@ public final class ReadAheadLimit {
         return bytesMax != Long.MAX_VALUE;
     }
 
-    /** @param heldBytes what one group holds of one topic */
+    /** @param heldBytes the bytes that one group holds for one topic */
     public boolean allows(LongSupplier heldBytes) {
         return !isSet() || (!isReached && heldBytes.getAsLong() < bytesMax / SHARES);
     }
 
-    /** @param heldBytes what all groups hold */
+    /** @param heldBytes the bytes that all groups hold */
     void update(long heldBytes) {
         isReached = heldBytes >= bytesMax;
         if (isReached && !hasLogged) {
             hasLogged = true;
             LOG.warn(
-                    "Prefetched and unacknowledged messages take {} bytes; reading pauses whenever they take this much. Raise TERN_HEAP if consumers wait",
+                    "Prefetched and unacknowledged messages take {} bytes and have reached their limit; reading is paused. Raise TERN_HEAP if consumers wait",
                     heldBytes);
         }
     }

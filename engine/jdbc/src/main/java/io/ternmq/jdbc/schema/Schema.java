@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.schema;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.jdbc.sql.ConnectionSource;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
 import java.sql.Connection;
@@ -67,7 +66,7 @@ public final class Schema {
             }
             if (version < newest) {
                 LOG.warn(
-                        "Using version {} of the schema '{}…' (expected: {}): {}. Run the script that this prints: {}",
+                        "Using version {} of the schema '{}…' (expected: {}): {}. To upgrade, run the SQL printed by: {}",
                         version,
                         prefix,
                         newest,
