@@ -90,9 +90,9 @@ public interface Admin {
     boolean deleteTopic(String name);
 
     /**
-     * Deletes a topic's stored messages. The topic stays, and its offsets go on. Delayed messages that are not due yet,
-     * retries that wait in a group's retry topic, and dead letters stay too. A message that a consumer holds can still
-     * be acknowledged, and is not delivered again.
+     * Deletes a topic's stored messages. The topic stays, and its offsets are not reset. Delayed messages that are not
+     * due yet, retries that wait in a group's retry topic, and dead letters stay too. A message that a consumer holds
+     * can still be acknowledged, and is not delivered again.
      *
      * @param name the topic name
      * @return the number of deleted messages
@@ -197,7 +197,7 @@ public interface Admin {
     }
 
     /**
-     * Tells what {@link #reset(String, String, Instant)} would do, without doing it.
+     * Returns what {@link #reset(String, String, Instant)} would do, without doing it.
      *
      * @param group the consumer group
      * @param topic the topic
@@ -210,7 +210,7 @@ public interface Admin {
     }
 
     /**
-     * Tells what {@link #reset(String, Partition, long)} would do, without doing it.
+     * Returns what {@link #reset(String, Partition, long)} would do, without doing it.
      *
      * @param group the consumer group
      * @param partition the partition
@@ -277,7 +277,7 @@ public interface Admin {
      * @return the backup
      * @throws InvalidRequestException if no destination is set
      * @throws UnavailableException if the backup fails; earlier backups stay intact
-     * @throws UnsupportedException on a database, whose own backup applies
+     * @throws UnsupportedException on a database, which has its own backup tools
      */
     default Backup backup() {
         return backup(part -> {});
@@ -286,7 +286,7 @@ public interface Admin {
     /**
      * Like {@link #backup()}, and reports the progress.
      *
-     * @param progress called on this thread a few times a second, with the part that is done, 0 to 1
+     * @param progress called on this thread a few times a second, with the completed fraction, 0 to 1
      * @return the backup
      */
     default Backup backup(DoubleConsumer progress) {

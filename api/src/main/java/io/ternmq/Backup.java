@@ -7,9 +7,9 @@ import java.time.Instant;
  *
  * @param id its name at the destination
  * @param destination the directory or bucket, as the process that wrote the backup sees it
- * @param time it holds everything that was acknowledged until then
- * @param earliest it can restore any time from this one to {@code time}
+ * @param time the backup holds everything that was acknowledged until this time
+ * @param earliest the earliest point in time that it can restore
  * @param bytes its size, including what it shares with other backups
- * @param copiedBytes what it had to copy
+ * @param copiedBytes the bytes that it does not share with earlier backups
  */
 public record Backup(String id, String destination, Instant time, Instant earliest, long bytes, long copiedBytes) {}

@@ -59,7 +59,7 @@ public interface DeadLetterQueue {
      *
      * @return how many were retried
      * @throws InvalidRequestException if some could not be retried, for example because their topic is gone; the others
-     *     have been
+     *     are still retried
      */
     long retryAll();
 

@@ -8,7 +8,7 @@ import java.util.Optional;
  * What a consumer group has done with a message.
  *
  * @param group the group name
- * @param state where the message stands
+ * @param state the message's state in the group
  * @param attempts the known number of deliveries that were not acknowledged
  * @param failures the recorded failures, oldest first; an engine may record only the last one
  */

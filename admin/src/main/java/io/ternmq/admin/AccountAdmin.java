@@ -58,11 +58,8 @@ public interface AccountAdmin {
 
     /** Whether the user may or must already exist. */
     enum Mode {
-        /** Create; rejected if it exists. */
         CREATE,
-        /** Create or update. */
         PUT,
-        /** Update; rejected if it does not exist. */
         CHANGE
     }
     /**

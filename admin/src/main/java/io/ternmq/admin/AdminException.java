@@ -16,7 +16,7 @@ public final class AdminException extends RuntimeException {
     private final Kind kind;
     private final String code;
 
-    /** Tells the caller what to do. */
+    /** The class of error, which tells the caller how to react. */
     public enum Kind {
         INVALID,
         FORBIDDEN,

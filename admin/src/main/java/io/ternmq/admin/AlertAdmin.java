@@ -111,7 +111,7 @@ public interface AlertAdmin {
             @Nullable List<String> to,
             @Nullable Instant toldAt,
             @Nullable String problem) {
-        /** Returns the change that leaves this channel as it is. */
+        /** Returns a change that would keep this channel's current settings. */
         public ChannelChange asChange() {
             return new ChannelChange(name, kind, url, null, keyword, enabled, host, port, security, user, from, to);
         }

@@ -20,7 +20,7 @@ public enum AlertMetric {
     EXPIRING(80),
     /** 1 if a schedule failed to send its latest message. */
     FAILED_SCHEDULE(0),
-    /** The age of the last backup in seconds, once there is one; a failed backup of the server exceeds any threshold. */
+    /** The age of the last backup in seconds, if there is one. A failed server backup exceeds any threshold. */
     BACKUP_AGE(93_600);
 
     private final long defaultThreshold;

@@ -25,7 +25,6 @@ public record AlertRule(
         long repeatMs,
         List<String> channels,
         boolean enabled) {
-    /** The default {@link #repeatMs}. */
     public static final long REPEAT_MS = TimeUnit.HOURS.toMillis(4);
 
     private static final long REPEAT_MS_MIN = TimeUnit.MINUTES.toMillis(1);

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups. The server writes only to the destination in its own settings. Any other backup is written by the caller,
- * who pins and reads each shard's log. A log holds every message and user, so that needs the administrator role.
+ * Backups. The server writes only to the destination in its settings. For any other destination, the caller pins and
+ * reads each shard's log and writes the backup itself. That needs the administrator role, because a log holds every
+ * message and user.
  */
 public interface BackupAdmin {
     /** The maximum size of one read, unless a single log entry is larger. */
@@ -20,7 +21,7 @@ public interface BackupAdmin {
     /** Returns the backups in the server's destination, newest first; none if it has no destination. */
     List<BackupSummary> list();
 
-    /** Starts a backup to the server's destination, unless one is running. {@link #status} follows it. */
+    /** Starts a backup to the server's destination, unless one is running. {@link #status} reports its progress. */
     @Audited("backup start")
     @Requires(Role.ADMIN)
     BackupStatus start();
@@ -39,7 +40,7 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     long checksum(long pin, long position);
 
-    /** Reads entries of one segment. Earlier segments cannot be read afterwards. */
+    /** Reads entries of one segment. This unpins the earlier segments, which cannot be read afterwards. */
     @Requires(Role.ADMIN)
     Entries readLog(long pin, long position, int bytesMax);
 
@@ -60,10 +61,10 @@ public interface BackupAdmin {
     /**
      * A complete backup.
      *
-     * @param time it holds everything that was acknowledged until then
-     * @param earliest it can restore any time from this one to {@code time}
+     * @param time the backup holds everything that was acknowledged until this time
+     * @param earliest the earliest point in time that it can restore
      * @param bytes its size, including what it shares with other backups
-     * @param copiedBytes what it had to copy
+     * @param copiedBytes the bytes that it does not share with earlier backups
      * @param corrupt whether it includes corrupt or missing ranges of the log
      * @param needsKey whether it holds secrets that are encrypted with the server's key, which no backup includes
      */
@@ -82,16 +83,16 @@ public interface BackupAdmin {
      * The progress of a backup, which copies one shard after the other.
      *
      * @param shard the current one, counted from 1
-     * @param copiedBytes of this shard's log
-     * @param totalBytes to copy of this shard's log
+     * @param copiedBytes the bytes of this shard's log that are copied so far
+     * @param totalBytes the bytes of this shard's log to copy
      */
     record BackupProgress(int shard, int shards, long copiedBytes, long totalBytes) {}
 
     /**
      * The state of backups.
      *
-     * @param destination the server's own; empty if it has none
-     * @param intervalSeconds between scheduled backups; 0 without a schedule
+     * @param destination the server's configured destination; empty if it has none
+     * @param intervalSeconds the time between scheduled backups; 0 without a schedule
      * @param keep the number of backups that the server keeps; 0 for all
      * @param last the last complete backup, wherever it was written
      * @param running the server's backup in progress
@@ -109,7 +110,7 @@ public interface BackupAdmin {
      * A shard's log, as it was pinned.
      *
      * @param dataFormat the highest format of a data directory that the server may have written
-     * @param timeMs the shard's time at that moment
+     * @param timeMs the shard's time when the log was pinned
      * @param keyFingerprint identifies the key that encrypts secrets; empty if there are none
      */
     record PinnedLog(
@@ -127,7 +128,7 @@ public interface BackupAdmin {
     /**
      * A state from which a log can be replayed: a checkpoint, or with position 0 the empty state.
      *
-     * @param startPosition the log is needed from here
+     * @param startPosition the first log position that a replay needs
      * @param timeMs the earliest time that it can restore
      * @param bytes the size of the checkpoint
      */

@@ -25,7 +25,7 @@ public enum Capability {
     DEFINITIONS,
     HISTORY,
     METRICS,
-    /** A queue in a database is backed up with its database. */
+    /** Backups. A queue in a database lacks them, because it is backed up with its database. */
     BACKUPS,
     MQTT,
     CLUSTER

@@ -18,7 +18,6 @@ public interface DefinitionAdmin {
             parameters = {})
     Imported load(Document document);
 
-    /** The definitions. */
     record Document(
             int version,
             List<TopicDefinition> topics,

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Takes and returns every {@link Name} as people write it, over an admin that uses the stored form. */
+/**
+ * Wraps an admin that uses the stored form of names. Escapes every {@link Name} in arguments, and unescapes it in
+ * results.
+ */
 public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
         @Override
@@ -34,12 +37,12 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
     }
 
     /** Returns a record of this package with its names unescaped. */
-    @SuppressWarnings("unchecked") // a record is converted to one of its class
+    @SuppressWarnings("unchecked") // converting a record preserves its class
     public static <T extends Record> T unescaped(T value) {
         return (T) Objects.requireNonNull(convert(value, false, NameEscaping::unescape));
     }
 
-    /** Returns a call with the names in its arguments unescaped. */
+    /** Returns a copy of the call with the names in its arguments unescaped. */
     public static AdminCall unescapedCall(AdminCall call) {
         return convertArguments(call, NameEscaping::unescape);
     }

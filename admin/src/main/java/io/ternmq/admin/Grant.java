@@ -30,7 +30,7 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Lists of grants are separated by spaces, which a filter may contain. */
+        /** Escapes spaces, because they separate the grants in a list and may occur in a topic filter. */
         private String encode(String pattern) {
             return this == MQTT ? pattern.replace("%", "%25").replace(" ", "%20") : pattern;
         }

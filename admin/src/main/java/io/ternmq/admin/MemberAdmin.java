@@ -36,7 +36,6 @@ public interface MemberAdmin {
     @Requires(Role.APPLICATION)
     void setMode(@Name String group, @Name String topic, Mode mode, int shared);
 
-    /** The consumption mode. */
     enum Mode {
         /** Each member reads its assigned partitions and commits offsets (pull). */
         OFFSET,

@@ -29,7 +29,7 @@ public final class MessageKeys {
         return key.replace(SPACE, STORED_SPACE);
     }
 
-    /** Returns the stored text for people to read, who cannot tell one key with a space from two keys. */
+    /** Returns the stored text for display. The result does not distinguish one key with a space from two keys. */
     public static String unescape(String text) {
         return text.replace(STORED_SPACE, SPACE);
     }

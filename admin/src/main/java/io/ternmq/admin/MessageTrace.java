@@ -61,7 +61,6 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
 
     /** The type of a client's trace event. */
     public enum Deed {
-        /** The message was sent. */
         SENT,
         /** Processing began. */
         BEGAN,

@@ -38,10 +38,7 @@ public interface MonitorAdmin {
     /** Returns one snapshot for each reachable shard. */
     List<MetricsSnapshot> metrics();
 
-    /**
-     * Samples, in the first shard, the metrics that alert rules evaluate. Metrics that are not requested may be left
-     * empty.
-     */
+    /** Samples the metrics that alert rules evaluate, in shard 0. Metrics that are not requested may be left empty. */
     Reading reading(Set<AlertMetric> metrics);
 
     enum Status {

@@ -35,7 +35,7 @@ public interface MqttAdmin {
 
     /**
      * @param filter a topic filter, or a name
-     * @param bodyBytesMax truncates each body; so does the limit of 4 MiB for a page
+     * @param bodyBytesMax the size to which each body is truncated; a page is also limited to 4 MiB
      */
     Page<RetainedMessage> retained(String filter, int bodyBytesMax, Page.Request page);
 
@@ -53,7 +53,7 @@ public interface MqttAdmin {
     record MqttCounts(long connections, long sessions, long subscriptions, long retainedMessages) {}
 
     /**
-     * @param prefix begins the client id; empty for all
+     * @param prefix a prefix of the client id; empty for all
      * @param user the session's owner; empty for all
      * @param connected null for all
      */
@@ -62,7 +62,7 @@ public interface MqttAdmin {
 
     /**
      * @param user its owner; null if it was created without a login
-     * @param address the client's; null while it is offline
+     * @param address the client's address; null while it is offline
      * @param persistent whether the session outlives its connection
      * @param expiresAt when an offline session ends; null while the client is connected
      * @param queuedMessages the stored QoS 1 and 2 messages that the client has not acknowledged

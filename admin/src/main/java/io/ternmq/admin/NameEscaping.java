@@ -19,7 +19,7 @@ public final class NameEscaping {
     private static final String PUNCTUATION = ".:@#+";
     private static final HexFormat ESCAPES = HexFormat.of().withPrefix("%").withUpperCase();
 
-    /** The escape sequences of one character, or a prefix whose last percent sign begins none. */
+    /** Matches the escape sequences of one character, or a prefix whose last percent sign does not start an escape. */
     private static final Pattern ESCAPED =
             Pattern.compile("%RETRY%|%DLQ%|(%[0-7][0-9A-F]|%[C-F][0-9A-F](?:%[89AB][0-9A-F]){1,3})");
 
@@ -43,13 +43,13 @@ public final class NameEscaping {
         return name;
     }
 
-    /** Returns a stored name, or a text that contains some, as people write it. */
+    /** Unescapes a stored name, or a text that contains stored names. */
     public static String unescape(String stored) {
         if (stored.indexOf('%') < 0) {
             return stored;
         }
         String name = ESCAPED.matcher(stored).replaceAll(match -> Matcher.quoteReplacement(unescaped(match)));
-        return name.equals(".") || name.equals("..") ? stored : name; // no URL could have these as a path segment
+        return name.equals(".") || name.equals("..") ? stored : name; // a URL cannot have these as a path segment
     }
 
     private static String unescaped(MatchResult match) {
@@ -81,7 +81,7 @@ public final class NameEscaping {
                 : kind + ": '" + unescape(stored) + "' (expected: letters, digits and %|-_" + PUNCTUATION + " only)";
     }
 
-    /** Returns whether a name begins with a percent sign of its own, as those of retry and dead-letter topics do. */
+    /** Returns whether a name begins with a literal percent sign, as retry and dead-letter topics do. */
     public static boolean isReserved(String stored) {
         return stored.startsWith("%") && unescape(stored).startsWith("%");
     }

@@ -129,7 +129,6 @@ public interface OffsetAdmin {
             long to,
             @Nullable String broker) {}
 
-    /** The state of a leased message. */
     enum LeaseState {
         /** A consumer is processing it. */
         HELD,

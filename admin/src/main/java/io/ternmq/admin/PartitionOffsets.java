@@ -9,7 +9,6 @@ package io.ternmq.admin;
  * @param end the offset that the next message will get
  */
 public record PartitionOffsets(@Name String topic, int partition, long committed, long inFlight, long begin, long end) {
-    /** Returns whether the group has a committed offset. */
     public boolean hasCommitted() {
         return committed >= 0;
     }

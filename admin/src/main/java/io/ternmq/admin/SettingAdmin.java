@@ -3,8 +3,8 @@ package io.ternmq.admin;
 import java.util.List;
 
 /**
- * The settings of a server. A change is stored in the log, holds for every shard and node, and overrides the value
- * that each node was configured with until it is reset. Embedded queues and databases reject these operations.
+ * The settings of a server. A change is stored in the log and applies to every shard and node. It overrides each node's
+ * configured value until it is reset. Embedded queues and databases reject these operations.
  */
 public interface SettingAdmin {
     /** The {@linkplain SettingView#source source} of a value that was changed with {@link #set}. */
@@ -22,7 +22,7 @@ public interface SettingAdmin {
     /** Returns the settings of the metadata shard's leader, in documentation order. */
     List<SettingView> list();
 
-    /** Changes a setting. Other nodes of a cluster follow within about a second. */
+    /** Changes a setting. The other nodes of a cluster apply the change within about a second. */
     @Requires(Role.ADMIN)
     @Audited(
             value = "setting set",

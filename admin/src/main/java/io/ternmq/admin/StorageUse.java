@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What uses the storage, in bytes, for one replica of each shard. The sizes of messages are estimates.
+ * The storage usage in bytes, for one replica of each shard. The sizes of messages are estimates.
  *
  * @param messageBytes the retained messages of applications' topics
  * @param failedBytes retries and dead letters
  * @param timerBytes delayed messages that are not due yet
  * @param internalBytes internal topics, such as the audit log and half messages
- * @param otherBytes the rest of the log: deleted messages whose space has not returned yet, state records and framing
+ * @param otherBytes the rest of the log: deleted messages whose space is not reclaimed yet, state records and framing
  * @param indexBytes indexes and checkpoints
  * @param topics the largest topics, largest first; at most {@value #TOPICS_MAX}
  */

@@ -62,14 +62,10 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     void replace(Settings settings);
 
-    /** What a topic is for. */
     enum Purpose {
         NORMAL,
-        /** A group's retry topic. */
         RETRY,
-        /** A group's dead-letter topic. */
         DEAD_LETTERS,
-        /** An internal topic. */
         SYSTEM
     }
 

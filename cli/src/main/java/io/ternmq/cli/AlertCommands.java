@@ -29,7 +29,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern alert}. */
 @Command(
         name = "alert",
         synopsisSubcommandLabel = "COMMAND",

@@ -11,7 +11,6 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code tern bench}. */
 @Command(
         name = "bench",
         description = {

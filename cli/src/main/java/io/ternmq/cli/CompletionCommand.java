@@ -7,7 +7,6 @@ import java.util.Map;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 
-/** {@code tern completion}. */
 @Command(
         name = "completion",
         description = {

@@ -41,7 +41,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern copy}. */
 @Command(
         name = "copy",
         description = {
@@ -66,7 +65,7 @@ final class CopyCommand extends LeafCommand {
     private static final long LOG_NS = 10_000_000_000L;
 
     private static final String FILE = "file:";
-    /** Opening a directory must not delete messages that its application would keep. */
+    /** Disables retention, so that opening a directory deletes no message that its application would keep. */
     private static final String KEEP_ALL = "36500d";
 
     private final ProgressLine progress;
@@ -191,7 +190,7 @@ final class CopyCommand extends LeafCommand {
         }
     }
 
-    /** A JDBC URL may hold a password, so only its scheme is ever shown. */
+    /** Errors show only the scheme of a JDBC URL, because the rest may hold a password. */
     private static void check(String label, String address, boolean mustExist) {
         if (DatabaseUrl.isJdbc(address)) {
             DatabaseUrl.requireDriver(address);
@@ -255,7 +254,7 @@ final class CopyCommand extends LeafCommand {
         return retrying(retryDuration, copy::cutOver);
     }
 
-    /** The end of the input is no signal, because that is what a background job sees at once. */
+    /** End of input does not start the cut-over, because a background job reads end of input immediately. */
     private boolean isCutOver() throws IOException {
         InputStream in = context.console().in();
         return followUntil != null ? Files.exists(followUntil) : in.available() > 0 && in.read() == '\n';

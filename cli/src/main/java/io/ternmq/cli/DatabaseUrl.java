@@ -53,7 +53,7 @@ public final class DatabaseUrl {
         }
     }
 
-    /** Returns the version that the tests run with. */
+    /** Returns the driver's Maven coordinates, in the version that the tests use. */
     private static @Nullable String artifact(String kind) {
         return switch (kind) {
             case "postgresql" -> "org.postgresql:postgresql:42.7.15";

@@ -7,7 +7,6 @@ import io.ternmq.cli.terminal.Listing.Column;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-/** {@code tern dlq list}. */
 @Command(
         name = "list",
         description = {

@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code tern dlq redrive}. */
 @Command(
         name = "redrive",
         description = {

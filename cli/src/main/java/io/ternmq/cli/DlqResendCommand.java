@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options and the work of {@code tern dlq retry} and {@code tern dlq redrive}. */
+/** The options and logic shared by {@code tern dlq retry} and {@code tern dlq redrive}. */
 abstract class DlqResendCommand extends QueueCommand {
 
     private static final int RATE_MAX = 100_000;

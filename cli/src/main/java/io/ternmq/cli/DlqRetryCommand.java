@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code tern dlq retry}. */
 @Command(
         name = "retry",
         description = {

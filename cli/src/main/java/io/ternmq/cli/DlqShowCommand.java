@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern dlq show}. */
 @Command(
         name = "show",
         description = {
@@ -85,7 +84,7 @@ final class DlqShowCommand extends QueueCommand {
 
         boolean redriven = letter.isRedriven();
         String origin = Objects.requireNonNullElse(letter.originTopic(), "");
-        // for a database, the released output has the original topic in place of the dead-letter topic
+        // for a database, show the original topic instead of the dead-letter topic, as earlier releases did
         MessageDetails message = MessageDetails.of(
                 letter.message(),
                 server.isDatabase() && !origin.isEmpty()

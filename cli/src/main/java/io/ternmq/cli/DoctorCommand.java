@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code tern doctor}. */
 @Command(
         name = "doctor",
         description = {
@@ -109,7 +108,7 @@ final class DoctorCommand extends QueueCommand {
         }
     }
 
-    /** Comes first, because all further requests go to the advertised address. */
+    /** This check runs first, because all later requests go to the advertised address. */
     private boolean isRouteReachable() {
         try (CliConnection connection = server.open(context)) {
             HostPort broker = connection.metadataBroker();

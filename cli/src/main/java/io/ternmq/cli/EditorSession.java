@@ -46,7 +46,7 @@ final class EditorSession {
         if (!IS_WINDOWS) {
             return new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString());
         }
-        // In a variable, because Java would add quotes that cmd.exe does not understand.
+        // The path is passed in a variable, because Java would add quotes that cmd.exe does not understand.
         var command = new ProcessBuilder("cmd.exe", "/d", "/c", "%TERN_EDIT%");
         command.environment().put("TERN_EDIT", editor + " \"" + file + "\"");
         return command;

@@ -13,7 +13,7 @@ final class GomqctlWords {
 
     private GomqctlWords() {}
 
-    /** Returns any other command line unchanged. */
+    /** Returns the arguments in TernMQ's order, or unchanged if they are not in GoMQ's. */
     static List<String> translate(List<String> words) {
         Map<String, String> options = new LinkedHashMap<>();
         int at = 0;
@@ -48,7 +48,7 @@ final class GomqctlWords {
         } else {
             translated.addAll(arguments);
         }
-        // GoMQ's defaults, QoS 0 and not retained, need no MQTT, which a server without users may not offer.
+        // GoMQ's defaults (QoS 0, not retained) do not need MQTT, which may be disabled on a server without users.
         boolean retains = retain != null && !retain.equals("0");
         if (!command.equals("list")
                 && (retains || (qos != null && !qos.equals("0")) || (topic != null && topic.contains("/")))) {

@@ -24,7 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern grant}. */
 @Command(
         name = "grant",
         synopsisSubcommandLabel = "COMMAND",

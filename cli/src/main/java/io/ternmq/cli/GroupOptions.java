@@ -124,7 +124,7 @@ final class GroupOptions {
                 limits.isEmpty() ? null : limits);
     }
 
-    /** For an option that a queue in a database lacks. */
+    /** Returns the value of an option that only a server supports. */
     private static <T> Optional<T> given(ServerOptions server, String option, @Nullable T value) {
         if (value != null) {
             server.requireServerFor(option + " " + value);

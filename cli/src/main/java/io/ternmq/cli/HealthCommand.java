@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code tern health}. */
 @Command(
         name = "health",
         description = {

@@ -5,7 +5,7 @@ import io.ternmq.client.json.JsonText;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** A command that does work itself, and has the options of every such command. It returns the exit status. */
+/** A command without subcommands. It has the common options, and returns the exit status. */
 public abstract class LeafCommand implements Callable<Integer> {
 
     protected final CommandContext context;

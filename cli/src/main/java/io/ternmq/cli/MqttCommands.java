@@ -24,7 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern mqtt}. */
 @Command(
         name = "mqtt",
         synopsisSubcommandLabel = "COMMAND",
@@ -168,7 +167,7 @@ final class MqttCommands extends HelpOption {
                 });
     }
 
-    /** Takes names and values in turn; an absent value becomes an empty string. */
+    /** Builds a row from alternating names and values; an absent value becomes an empty string. */
     private static Map<String, Object> fields(@Nullable Object... pairs) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (int i = 0; i < pairs.length; i += 2) {

@@ -41,8 +41,8 @@ final class MqttOptions {
     }
 
     /**
-     * @param topicProblem what is wrong with the topic; null if nothing is
-     * @param unsupported the command's options that MQTT has no equivalent of
+     * @param topicProblem why the topic is invalid; null if it is valid
+     * @param unsupported the command's options that MQTT does not support
      */
     CliMqttClient connect(
             CommandContext context, ServerOptions server, @Nullable String topicProblem, List<String> unsupported) {

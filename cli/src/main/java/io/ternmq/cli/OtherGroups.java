@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Names the groups that a redrive reaches besides the dead letters' own. Not thread-safe. */
+/** Warns about other groups that would also receive redriven messages. Not thread-safe. */
 final class OtherGroups {
     private final ServerAdmin admin;
     private final String group;

@@ -71,7 +71,7 @@ final class RedriveRun {
         }
     }
 
-    /** Sends a dead letter that the operator has named, even if it is resolved, which a batch may skip. */
+    /** Resends a dead letter that the operator named. Unlike a batch, it does so even if it was resent before. */
     void redriveChosen(DeadLetterShard shard, DeadLetter letter) {
         if (!letter.isRedriven()) {
             redrive(shard, List.of(letter));

@@ -30,7 +30,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern schedule}. */
 @Command(
         name = "schedule",
         synopsisSubcommandLabel = "COMMAND",

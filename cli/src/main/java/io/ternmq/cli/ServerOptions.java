@@ -105,7 +105,7 @@ public final class ServerOptions {
                     + "directory (default: $TERN_HTTP_TOKEN)")
     private @Nullable String token;
 
-    /** Returns the options for one of the addresses of a command that has several. */
+    /** Returns the options for one address of a command that takes several, such as {@code tern copy}. */
     static ServerOptions of(String address, String timeout, @Nullable String credentials, @Nullable String trust) {
         var options = new ServerOptions();
         options.connect = address;
@@ -150,7 +150,7 @@ public final class ServerOptions {
         return connect().startsWith("mqtt://");
     }
 
-    /** Connects to an MQTT port: the given one, the one that a server names, or an HTTP port's WebSocket. */
+    /** Connects over MQTT: to the given port, to the port that the server reports, or by WebSocket to an HTTP port. */
     CliMqttClient mqtt(CommandContext context, String clientId) {
         requireServerFor("--qos, --retain or --client-id");
         String target = isHttp() || isMqtt()
@@ -409,7 +409,7 @@ public final class ServerOptions {
         }
     }
 
-    /** Runs the work, and fails if its result lacks a shard. */
+    /** Runs the work, and fails if a shard did not respond. */
     static int complete(ServerAdmin admin, AdminWork work) throws IOException {
         int status = work.run(EscapingAdmin.of(admin));
         if (!admin.missingShards().isEmpty()) {

@@ -25,10 +25,8 @@ public interface ServerParts {
     /** Returns {@code tern backup} with its subcommands. */
     CommandLine backup(CommandContext context);
 
-    /** Returns {@code tern restore}. */
     CommandLine restore(CommandContext context);
 
-    /** Returns {@code tern version}. */
     CommandLine version(CommandContext context);
 
     /** Inspects a data directory on this machine, and the certificates that a server's configuration file names. */

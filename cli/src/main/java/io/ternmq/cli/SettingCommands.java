@@ -13,7 +13,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern settings}. */
 @Command(
         name = "settings",
         synopsisSubcommandLabel = "COMMAND",

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code tern topic list}. */
 @Command(
         name = "list",
         description = {"Lists the topics.", "With --json it prints an array of objects: topic, queues, permission."},

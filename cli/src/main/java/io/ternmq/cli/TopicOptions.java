@@ -109,7 +109,7 @@ final class TopicOptions {
         }
     }
 
-    /** Returns the topic's own retention as clauses, each after a comma; empty if it has none. */
+    /** Formats the topic's own retention settings, each preceded by a comma; empty if it has none. */
     static String retentionText(TopicView topic) {
         String time = topic.attributes().get(RETENTION_TIME);
         String size = topic.attributes().get(RETENTION_SIZE);
@@ -137,7 +137,7 @@ final class TopicOptions {
                 : admin.topics().update(before.name(), change);
     }
 
-    /** For an option that a queue in a database lacks. */
+    /** Returns the value of an option that only a server supports. */
     private static Optional<String> given(ServerOptions server, String option, @Nullable String value) {
         if (value != null) {
             server.requireServerFor(option + " " + value);

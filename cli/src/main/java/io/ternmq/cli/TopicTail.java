@@ -58,7 +58,7 @@ final class TopicTail implements QueueAccess.Member {
         return unread.poll();
     }
 
-    /** Returns whether a queue has advanced. One that appears later is read from its beginning. */
+    /** Returns whether any queue has advanced. A queue that is added later is read from its beginning. */
     private boolean poll() {
         boolean hasAdvanced = false;
         try {

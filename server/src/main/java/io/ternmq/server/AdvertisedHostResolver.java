@@ -24,7 +24,6 @@ public final class AdvertisedHostResolver {
     private final Lookup lookup;
     private final Pause pause;
 
-    /** Performs a DNS lookup. */
     @FunctionalInterface
     interface Lookup {
         InetAddress find(String host) throws UnknownHostException;

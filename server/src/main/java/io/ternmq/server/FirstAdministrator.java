@@ -64,7 +64,7 @@ final class FirstAdministrator {
                     || accounts.list().isEmpty()) {
                 throw rejected;
             }
-            boolean unused = file.toFile().delete(); // another server was first
+            boolean unused = file.toFile().delete(); // another server created the administrator first
         }
     }
 

@@ -5,7 +5,7 @@ import io.ternmq.admin.SettingAdmin;
 import io.ternmq.broker.account.SettingStore;
 import java.util.List;
 
-/** Validates changes of settings and stores them in the metadata shard's log. Admin threads only. */
+/** Validates setting changes and stores them in the metadata shard's log. Call only on admin threads. */
 record LiveSettingAdmin(LiveSettings settings, SettingStore store) implements SettingAdmin {
     private static final String SOURCE = "the request";
     private static final int VALUE_LENGTH_MAX = 64;

@@ -63,7 +63,7 @@ final class LiveSettings {
     /**
      * Calls the listener with the current settings, and again after each change. It must not block.
      *
-     * @return ends the calls
+     * @return an action that unsubscribes the listener
      */
     synchronized Runnable subscribe(Consumer<ServerConfig> listener) {
         listener.accept(current);
@@ -108,9 +108,9 @@ final class LiveSettings {
     }
 
     /**
-     * Follows the registry that the settings came from, if any. Call once the server has started.
+     * Watches the registry that the settings came from, if any. Call once the server has started.
      *
-     * @param started the settings as the reader returned them
+     * @param started the settings that the server started with
      */
     void followRegistry(ServerConfig started) {
         RegistrySettings source = started.registry();
@@ -120,7 +120,7 @@ final class LiveSettings {
         }
     }
 
-    /** Stops following the registry. */
+    /** Stops watching the registry. */
     void close() {
         RegistrySettings source = registry;
         if (source != null) {
@@ -146,7 +146,7 @@ final class LiveSettings {
             }
         }
         current = after;
-        isLoaded = isNowLoaded; // after current, so that it is never true beside settings without the stored ones
+        isLoaded = isNowLoaded; // set last, so that a reader who sees true also sees the stored settings
         for (Setting<?> setting : ServerSetting.live()) {
             ServerConfig.RawValue value = after.rawValue(setting);
             if (!value.text().equals(before.rawValue(setting).text())) {

@@ -20,12 +20,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ports on which a node serves clients for any leader: those of the external address, and for follower reads. */
+/** The ports on which a node serves clients whichever node is the leader: the external address and follower reads. */
 final class NodeGateways implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeGateways.class);
 
-    // Distances from the broker port.
+    // Offsets from the broker port.
     private static final int EXTERNAL_PORT = 2;
     private static final int EXTERNAL_GRPC_PORT = 3;
     private static final int FOLLOWER_READS_PORT = 4;
@@ -54,7 +54,7 @@ final class NodeGateways implements AutoCloseable {
         }
     }
 
-    /** Returns whether other machines can reach the remoting ports, if only through a proxy on this one. */
+    /** Returns whether other machines can reach the remoting ports, directly or through a proxy on this machine. */
     static boolean isExposed(ServerConfig config) {
         return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress()
                 || externalAddress(config).isPresent();
@@ -108,7 +108,7 @@ final class NodeGateways implements AutoCloseable {
         return configured == 0 ? otherwise : configured;
     }
 
-    /** A load balancer's name may resolve only outside, or only later, so that must not stop the server. */
+    /** A failed lookup must not stop the server: a load balancer's name may resolve only externally, or not yet. */
     private static HostAddress idHost(HostPort address) {
         try {
             return HostAddress.of(InetAddress.getByName(address.host()).getAddress(), address.port());

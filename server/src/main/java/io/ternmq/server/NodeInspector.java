@@ -43,7 +43,7 @@ public final class NodeInspector {
         this.nanoClock = nanoClock;
     }
 
-    /** @param isServer whether this process is the server; otherwise its own resources say nothing */
+    /** @param isServer whether this process is the server; if not, its resource usage is left out */
     public synchronized NodeReport report(boolean isServer) {
         ServerConfig config = current.get();
         Instant started = Instant.ofEpochMilli(clock.time());

@@ -91,8 +91,8 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Returns the settings with which to lead an open shard. They include the stored settings, so that recovery does not
-     * enforce limits that have been raised.
+     * Returns the settings for a shard that this node starts to lead. They include the stored settings, so that
+     * recovery does not enforce limits that have since been raised.
      */
     ShardSettings settingsToLead(ShardServer.Plan plan, ShardLog log) {
         LiveSettings settings = services.settings();

@@ -19,7 +19,7 @@ final class PeerInspection {
 
     record SupportFiles(Map<String, String> byName) {}
 
-    /** Returns an empty response to a request of a later version. */
+    /** Returns an empty response if the request comes from a newer version and is unknown here. */
     static String respond(NodeInspector inspector, String request) {
         return switch (request) {
             case REPORT -> encode(inspector.report(true));

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settings that are stored in a registry, as the text of a properties file. The text of the last successful
- * start, with the live changes since, is kept in the data directory, for a start while the registry has no usable one. Thread-safe.
+ * Settings that are stored in a registry as the text of a properties file. The data directory keeps the last good copy:
+ * the text of the last successful start, plus later changes to live settings. The server starts from that copy if the
+ * registry is unusable. Thread-safe.
  */
 final class RegistrySettings {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySettings.class);
@@ -32,7 +33,7 @@ final class RegistrySettings {
     private final ServiceAddress address;
     private final RegistryAccess access;
     private final Path copy;
-    /** Returns the settings of all sources, given the registry's text and its name as a source. */
+    /** Merges the registry's text with the other sources. The arguments are the text and its source name. */
     private final BiFunction<String, String, ServerConfig> merge;
 
     private String accepted = "";
@@ -116,8 +117,8 @@ final class RegistrySettings {
     }
 
     /**
-     * Saves the copy, and follows changes until {@link #close}. Call once the server has started, which proves the text
-     * good and means that the data directory is this server's.
+     * Saves the last good copy, and watches for changes until {@link #close}. Call once the server has started, because
+     * only then is the text known to be good and the data directory locked.
      *
      * @param listener receives the settings of all sources after each accepted change
      */
@@ -153,7 +154,7 @@ final class RegistrySettings {
         }
     }
 
-    /** Returns how to recover from a failed start; empty if the server has started. */
+    /** Returns advice on how to recover from a failed start; empty if the server has started. */
     synchronized Optional<String> recovery() {
         if (proven != null) {
             return Optional.empty();
@@ -165,7 +166,10 @@ final class RegistrySettings {
                         : ", or start with the last good copy instead: --config " + copy));
     }
 
-    /** Live values must not fall back with the others: an older, shorter retention time would delete messages. */
+    /**
+     * The last good copy must have the current live settings, because an older, shorter retention time would delete
+     * messages.
+     */
     private String provenWithLiveChanges() throws IOException {
         Properties merged = SettingsReader.properties(Objects.requireNonNull(proven));
         Properties changed = SettingsReader.properties(accepted);
@@ -178,9 +182,9 @@ final class RegistrySettings {
     }
 
     /**
-     * The file is for its owner only, because {@code store.url} may hold a password.
+     * Only the owner may read the file, because {@code store.url} may hold a password.
      *
-     * @param hasPending whether the accepted text has changes that no start has tried yet
+     * @param hasPending whether the accepted text has changes that take effect only at the next start
      */
     private void save(boolean hasPending) {
         Path next = copy.resolveSibling(copy.getFileName() + ".new");

@@ -54,7 +54,7 @@ public final class ServerConfig {
         return new ServerConfig(values, rawValues);
     }
 
-    /** Returns a copy that knows the registry that its values came from. Copies of that copy do not. */
+    /** Returns a copy that references the registry that its values came from. Further copies drop the reference. */
     ServerConfig withRegistry(RegistrySettings source) {
         return new ServerConfig(valueByKey, rawValueByKey, source);
     }
@@ -65,7 +65,10 @@ public final class ServerConfig {
         return registry;
     }
 
-    /** Returns how to recover from a failed start with a registry's settings; empty without one, or once started. */
+    /**
+     * Returns advice on how to recover from a failed start with settings from a registry; empty if there is no registry
+     * or the server has started.
+     */
     public Optional<String> recovery() {
         return registry == null ? Optional.empty() : registry.recovery();
     }

@@ -18,8 +18,8 @@ final class ServerWarmUp {
     private static final long SEGMENT_BYTES = 64 * 1024;
 
     /**
-     * The protocols decide which classes are needed, the log level is the whole process's, and the reserve must fit the
-     * disk. All else has its default, so that no setting has an effect outside the throwaway server.
+     * The settings that the throwaway server inherits: the protocols, which decide what classes are loaded, the
+     * process-wide log level, and the disk reserve. All others have their defaults, so the warm-up has no side effects.
      */
     private static final List<Setting<?>> INHERITED = List.of(
             ServerSetting.GRPC_ENABLED,

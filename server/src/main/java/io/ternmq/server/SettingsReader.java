@@ -33,8 +33,8 @@ public final class SettingsReader {
     private final Set<String> setLater = new HashSet<>();
 
     /**
-     * Reads what {@code --config} names: a file, or a key in a registry. The registry is contacted by {@link #settings},
-     * because later sources may give the access to it.
+     * Reads what {@code --config} names: a file, or a key in a registry. The registry is contacted by
+     * {@link #settings}, because later sources may supply its credentials.
      *
      * @throws SettingException as {@link #file} does, or for a second registry
      */

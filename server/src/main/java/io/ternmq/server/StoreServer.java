@@ -83,7 +83,10 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    /** Rejects what would otherwise be ignored. The ports of the other protocols are exempt: {@code --port} sets them. */
+    /**
+     * Rejects settings that do not apply to a database. Ports of other protocols are allowed, because {@code --port}
+     * sets them.
+     */
     static void rejectInapplicable(ServerConfig config) {
         for (Setting<?> setting : ServerSetting.all()) {
             String text = config.rawValue(setting).text();

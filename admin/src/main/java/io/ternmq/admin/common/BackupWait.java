@@ -7,7 +7,7 @@ import io.ternmq.admin.BackupAdmin.BackupStatus;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import java.util.function.Consumer;
 
-/** Has the server back up to its own destination, and waits for the result. */
+/** Starts a backup to the server's configured destination, and waits for the result. */
 public final class BackupWait {
     private static final long POLL_MS = 200;
 

@@ -8,14 +8,14 @@ public final class PageSize {
     /** The limit on the bodies, and separately on the properties. */
     private static final int BYTES_MAX = 4 * 1024 * 1024;
 
-    /** A map entry and two strings, which dwarf a short property. */
+    /** The heap of a map entry and two strings, which is much larger than a short property's text. */
     private static final int PROPERTY_OVERHEAD_BYTES = 128;
 
     private long bodyBytes;
     private long propertyBytes;
     private int count;
 
-    /** Counts a message whose body will have this size, and returns whether the list can take it. */
+    /** Adds a message with a body of this size to the total, and returns whether it fits into the list. */
     public boolean add(MessageView message, int messageBodyBytes) {
         bodyBytes += Math.max(0, messageBodyBytes);
         for (Map.Entry<String, String> property : message.properties().entrySet()) {

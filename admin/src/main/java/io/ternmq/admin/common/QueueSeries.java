@@ -108,7 +108,7 @@ public final class QueueSeries {
         deadLettered.forEach((group, count) -> metrics.value(count, "consumer_group", group));
     }
 
-    /** Begins the family of the messages that expired unconsumed, to which {@link #expired} adds series. */
+    /** Starts the metric family for messages that expired unconsumed; {@link #expired} adds its series. */
     public static void beginExpired(MetricFamilies metrics) {
         metrics.counter("ternmq_expired_messages", "Messages that retention deleted before a group had consumed them");
     }

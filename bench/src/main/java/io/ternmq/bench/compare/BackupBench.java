@@ -24,7 +24,10 @@ public final class BackupBench {
     private static final double BYTES_PER_GB = 1e9;
     private static final double COST_MAX = 0.2;
 
-    /** What a second backup may copy beyond the log's growth: checkpoints, and what was sent before the first began. */
+    /**
+     * How much a second backup may copy beyond the log's growth: checkpoints, and messages sent before the first backup
+     * began.
+     */
     private static final double EXTRA_BYTES_MAX = 16e6;
 
     private static final long POLL_MS = 200;
@@ -65,7 +68,7 @@ public final class BackupBench {
     }
 
     /** Returns 1 if a target is missed. */
-    @SuppressWarnings("try") // the load only runs
+    @SuppressWarnings("try") // the load only has to keep running during this block
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Directories.recreate(destination);

@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Measures MQTT against Mosquitto without persistence and TernMQ in turn, and then TernMQ's capacity with 256 MB of
+ * Measures MQTT against Mosquitto (without persistence) and TernMQ alternately, then TernMQ's capacity with 256 MB of
  * heap.
  * <pre>
  *   --tern DIR   --work DIR   --mosquitto mosquitto   --flush sync   --parts throughput,fan-out,connections,state

@@ -27,7 +27,7 @@ public final class MqttLoad {
 
     /**
      * Measures messages of 100 bytes from publishers to one subscriber. At most 200 are unacknowledged, and the
-     * subscriber lags by at most 5,000, so that no server has a reason to drop any.
+     * subscriber lags by at most 5,000, so that no server drops any.
      */
     public JsonLine throughput(int qos, int publisherCount, long warmUpMs, long measuredMs) throws IOException {
         try (LoadConnections all = new LoadConnections(port)) {
@@ -71,7 +71,10 @@ public final class MqttLoad {
         all.await(() -> all.receivedCount >= total);
     }
 
-    /** Measures the median time from one publish until the last of many subscribers has it, after as many unmeasured. */
+    /**
+     * Measures the median time from one publish until the last of many subscribers receives it, after an equally long
+     * warm-up.
+     */
     public JsonLine fanOut(int qos, int subscriberCount, int rounds) throws IOException {
         try (LoadConnections all = new LoadConnections(port)) {
             subscribe(all, subscriberCount, i -> "fan/out", qos);
@@ -129,7 +132,10 @@ public final class MqttLoad {
         }
     }
 
-    /** Checks that a device of {@link #fill} has its session, a message sent while it is offline, and its state. */
+    /**
+     * Checks that a device created by {@link #fill} has its session, its retained state, and a message sent while it
+     * was offline.
+     */
     public void verify(int device) throws IOException {
         try (LoadConnections all = new LoadConnections(port)) {
             publishEach(all, 1, i -> "device" + device + "/set", false);
@@ -169,7 +175,7 @@ public final class MqttLoad {
         }
     }
 
-    /** Measures the server from outside. */
+    /** Measures the server's resource use from outside its process. */
     public interface Measurement {
         JsonLine take() throws IOException;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** TernMQ's public API, on any engine. */
 final class TernThroughputClient implements ThroughputClient {
-    /** As Kafka's {@code max.poll.records}. */
+    /** The same value as Kafka's {@code max.poll.records}. */
     private static final int READ_COUNT_MAX = 500;
 
     private final TernMQ mq;

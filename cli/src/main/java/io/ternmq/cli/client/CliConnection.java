@@ -117,7 +117,6 @@ public final class CliConnection implements AutoCloseable {
         return offsetClient;
     }
 
-    /** Returns the route cache. */
     public RouteCache routes() {
         return routeCache;
     }

@@ -37,7 +37,7 @@ public record MessageDetails(
         return of(message, message.topic());
     }
 
-    /** Shows the message under another topic. */
+    /** Returns a copy of the message with another topic name, for display. */
     public static MessageDetails of(MessageView message, String topic) {
         return new MessageDetails(
                 topic,

@@ -93,7 +93,9 @@ public final class MessageSender {
                 new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
     }
 
-    /** A message that was sent before goes where the Java API would send it, so that its key keeps its order. */
+    /**
+     * A message that is being resent gets the queue that the Java API would choose, which preserves its key's order.
+     */
     private Partition queueOf(Map<String, String> properties) {
         StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);
         Optional<String> key =

@@ -26,7 +26,6 @@ public interface QueueAccess extends AutoCloseable {
     /** A message ready to send. On retries it keeps its id and is stored only once. */
     interface PreparedSend {
 
-        /** Sends the message; the future completes when it is stored. */
         CompletableFuture<RawSendResult> send();
 
         /**

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 final class CopiedMessages {
     private CopiedMessages() {}
 
-    /** Returns what the sender set, without the body and without the mark of an earlier copy. */
+    /** Returns the metadata that the sender set, excluding the body and the marker of an earlier copy. */
     static Message headers(StoredMessage stored, String topic) {
         StoredMessage.SenderHeaders headers = stored.headers();
         Message message = Message.to(topic)
@@ -50,7 +50,7 @@ final class CopiedMessages {
                 new CopyMark(source, position, stored.sentAt().toEpochMilli()).toString());
     }
 
-    /** Returns a checksum of all that a copy preserves. */
+    /** Returns a checksum of the fields that a copy preserves. */
     static int checksum(StoredMessage stored) {
         Message message = headers(stored, "any");
         var body = new CRC32C();
@@ -66,7 +66,7 @@ final class CopiedMessages {
                 message.properties());
     }
 
-    /** Returns a delayed message as an engine would return it: a retry under its original topic. */
+    /** Converts a delayed message to the form that engines return, in which a retry has its original topic. */
     static StoredMessage stored(TimerAdmin.TimedMessage timer) {
         MessageView view = timer.message();
         Map<String, String> properties = new LinkedHashMap<>(view.properties());

@@ -5,7 +5,7 @@ package io.ternmq.cli.copy;
  *
  * @param kind what was counted, such as messages
  * @param name the topic or group; empty for all
- * @param isSame whether the target has what the source has; content is compared too, so equal counts do not imply it
+ * @param isSame whether source and target match; content is compared too, so equal counts are not enough
  */
 public record CopyCount(String kind, String name, long source, long target, boolean isSame) {
     CopyCount(String kind, String name, long source, long target) {

@@ -74,7 +74,7 @@ public final class CopyEndpoint {
         return result;
     }
 
-    /** Throws {@link io.ternmq.UnsupportedException} if what responds is not TernMQ. */
+    /** Throws {@link io.ternmq.UnsupportedException} if the server is not a TernMQ server. */
     public void checkReachable() {
         List<String> unused = admin(ServerAdmin::shards);
     }
@@ -112,7 +112,7 @@ public final class CopyEndpoint {
         return await(engine.committed(group, partition));
     }
 
-    /** Reads some messages, from an offset before the partition's end. The next offset is always a later one. */
+    /** Reads a batch of messages from an offset below the partition's end. The returned next offset always advances. */
     ReadResponse read(Partition partition, long offset) {
         ReadResponse response = await(engine.read(
                 new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), READ_COUNT, Duration.ZERO)));
@@ -122,7 +122,7 @@ public final class CopyEndpoint {
         return response;
     }
 
-    /** Passes on the messages from an offset to the current end, and returns the offset after them. */
+    /** Visits the messages from an offset to the current end, and returns the next offset. */
     long readFrom(Partition partition, long offset, Consumer<StoredMessage> action) {
         OffsetRange range = range(partition);
         long next = range.clamp(offset);
@@ -134,7 +134,7 @@ public final class CopyEndpoint {
         return next;
     }
 
-    /** Passes on each delayed message at least once. */
+    /** Visits each delayed message at least once. */
     void forEachTimer(Consumer<TimerAdmin.TimedMessage> action) {
         for (String shard : admin(ServerAdmin::shards)) {
             String cursor = "";

@@ -30,7 +30,7 @@ record CopyMark(String source, long position, long sentMs) {
                 : null;
     }
 
-    /** Returns whether the message was not in a partition of its topic when it was copied. */
+    /** Returns whether the message was copied while it was still delayed or waiting for a retry. */
     boolean isWaiting() {
         return source.startsWith(DELAYED) || source.startsWith(RETRY);
     }

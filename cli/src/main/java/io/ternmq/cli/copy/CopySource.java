@@ -20,7 +20,9 @@ public interface CopySource {
 
     List<SourceGroup> groups();
 
-    /** Passes on each delayed message at least once. When this returns, the others are in their partitions. */
+    /**
+     * Visits each delayed message at least once. Any that is not visited has been delivered to its partition by then.
+     */
     void forEachDelayed(Consumer<Delayed> action);
 
     /** Returns the offsets in a range whose dead letters were retried or redriven. */
@@ -29,7 +31,7 @@ public interface CopySource {
     /** Returns whether the body is still compressed, because its codec is missing. */
     boolean isPacked(Partition partition, StoredMessage message);
 
-    /** Returns the topics of the transactional messages that are neither committed nor rolled back, one for each. */
+    /** Returns the topic of each pending transactional message, so a topic may occur several times. */
     List<String> undecided();
 
     List<ScheduleAdmin.Schedule> schedules();
@@ -37,15 +39,15 @@ public interface CopySource {
     /**
      * A consumer group.
      *
-     * @param topics those in which it has offsets
+     * @param topics the topics in which the group has committed offsets
      * @param isBusy whether it has members or unacknowledged messages
      */
     record SourceGroup(String name, GroupAdmin.Change settings, Set<String> topics, boolean isBusy) {}
 
     /**
-     * A message that waits for its time.
+     * A delayed message that is not due yet.
      *
-     * @param topic its destination; the partition of a retry's message names the original topic
+     * @param topic its destination; for a retry, the message's partition has the original topic
      */
     record Delayed(String topic, long dueMs, StoredMessage message) {}
 }

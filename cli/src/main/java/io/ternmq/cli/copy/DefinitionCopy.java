@@ -26,7 +26,7 @@ final class DefinitionCopy {
 
     private final CopyEndpoint to;
     private final Consumer<String> notices;
-    /** By topic, the change that must precede the first write to it. */
+    /** By topic, the settings change to apply before the first write to it. */
     private final Map<String, TopicAdmin.Change> unsets = new HashMap<>();
 
     DefinitionCopy(CopyEndpoint to, Consumer<String> notices) {
@@ -43,8 +43,8 @@ final class DefinitionCopy {
     }
 
     /**
-     * Creates a topic unless it exists. It gets its settings only after its messages, which they could otherwise reject,
-     * deduplicate or move to other partitions.
+     * Creates a topic unless it exists. Its settings are applied only after its messages are copied, because they could
+     * reject, deduplicate or repartition those messages.
      */
     PartitionLayout layOut(String topic, TopicAdmin.Change settings, List<Partition> sources, boolean exists) {
         PartitionLayout.Kind kind = GroupTopics.contains(topic)
@@ -60,7 +60,9 @@ final class DefinitionCopy {
         return new PartitionLayout(sources, to.partitions(topic, PartitionView::writable), kind);
     }
 
-    /** Notes the settings that an earlier run has copied. A topic keeps them unless this run writes to it. */
+    /**
+     * Records the settings that an earlier run copied, so that they can be cleared before this run writes to the topic.
+     */
     void planUnset(TopicView existing, TopicAdmin.Change settings) {
         Map<String, String> removed = new HashMap<>(existing.attributes());
         removed.keySet().retainAll(attributes(settings.attributes()).keySet());
@@ -72,7 +74,7 @@ final class DefinitionCopy {
         }
     }
 
-    /** Takes back the settings that {@link #planUnset} noted, once. */
+    /** Clears the settings that {@link #planUnset} recorded. Later calls do nothing. */
     void unset(String topic) {
         TopicAdmin.Change change = unsets.get(topic);
         if (change != null) {
@@ -143,7 +145,7 @@ final class DefinitionCopy {
     }
 
     /**
-     * Commits a group's offsets, unless the target's are further on.
+     * Commits a group's offsets, unless the target's offsets are already higher.
      *
      * @return the number of partitions that have these offsets afterwards
      */
@@ -153,7 +155,7 @@ final class DefinitionCopy {
         if (!ahead.isEmpty()) {
             to.await(to.engine().commit(group, ahead));
             if (!to.isDatabase()) {
-                // a server stores commits within a second, and this change before it responds
+                // A server stores commits with up to a second's delay, but stores this change before it responds.
                 to.engine().serverAdmin().offsets().copy(group, group, null);
             }
         }
@@ -166,7 +168,7 @@ final class DefinitionCopy {
         return to.committed(group, partition).orElse(-1);
     }
 
-    /** @param mayStart false to only count them */
+    /** @param mayStart false to count the schedules without creating them */
     CopyCount put(List<ScheduleAdmin.Schedule> schedules, boolean mayStart) {
         if (mayStart) {
             schedules.forEach(schedule -> to.admin(admin -> admin.schedules().put(schedule)));

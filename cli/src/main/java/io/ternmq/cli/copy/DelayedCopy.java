@@ -34,7 +34,7 @@ final class DelayedCopy {
     private final List<CompletableFuture<SendReceipt>> inFlight = new ArrayList<>();
     private long inFlightBytes;
 
-    /** A second timer for a copy, with the offset message ids of both. */
+    /** Two timers that were stored for the same copied message, identified by their offset message ids. */
     private record Duplicate(String handle, String offsetId, String firstOffsetId) {}
 
     /** @param topics returns the copy of a topic, or null if the topic is not copied */
@@ -44,8 +44,8 @@ final class DelayedCopy {
     }
 
     /**
-     * Lists the target's delayed messages, and cancels those that were stored twice because a send was repeated. Read
-     * its partitions afterwards, to find those that came due.
+     * Lists the target's delayed messages, and cancels duplicates from repeated sends. The caller must then read the
+     * target's partitions, to find the messages that became due meanwhile.
      */
     void beginRound() {
         sides.to().awaitSends();
@@ -53,14 +53,15 @@ final class DelayedCopy {
         inFlightBytes = 0;
         Set<Duplicate> duplicates = list();
         if (!duplicates.isEmpty()) {
-            duplicates.retainAll(list()); // a timer that moves during a listing only looks like two
+            // a timer that is moved during a listing appears twice, but is not a duplicate
+            duplicates.retainAll(list());
             duplicates.forEach(duplicate -> cancel(duplicate.handle()));
-            // a server's timers share their handle, so both are gone, and the round sends one again
+            // on a server, duplicates share one handle: both are now cancelled, and this round resends the message
             Set<Duplicate> unused = list();
         }
     }
 
-    /** Returns all timers but the first for each copy. */
+    /** Returns the duplicates: for each copied message, every timer after the first. */
     private Set<Duplicate> list() {
         Set<Duplicate> duplicates = new HashSet<>();
         Map<WaitingCopies.Copy, String> firstIds = new HashMap<>();
@@ -81,7 +82,7 @@ final class DelayedCopy {
                 if (copy.handle == null) {
                     copy.handle = timer.handle();
                 } else if (!copy.handle.equals(timer.handle())
-                        // one that the source has delivered could not be sent again
+                        // keep a timer that the source has already delivered, because it could not be resent
                         || (!firstId.equals(offsetId) && copy.deliveredInSource == null)) {
                     duplicates.add(new Duplicate(timer.handle(), offsetId, firstId));
                 }
@@ -93,7 +94,7 @@ final class DelayedCopy {
     /**
      * Sends a delayed message unless the target has it.
      *
-     * @param mayWait whether to leave it to the source, which is about to put it into a partition
+     * @param mayWait whether to skip a message that the source is about to deliver to a partition
      * @return whether the target lacked it
      */
     boolean offerDelayed(CopySource.Delayed delayed, boolean mayWait) {

@@ -74,7 +74,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         };
     }
 
-    /** Returns the partition for a message that is in none yet. */
+    /** Returns the target partition for a message that has no source partition yet. */
     Partition targetOf(Message message, String id) {
         if (kind == Kind.PRIORITIES && message.orderingGroup().isEmpty()) {
             return withPriority(Math.min(message.priority(), kind.perShard(targets, 1) - 1), id.hashCode());

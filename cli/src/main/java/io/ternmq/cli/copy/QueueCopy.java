@@ -22,13 +22,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a queue. Messages can be copied while the source is in use; all that changes in place is copied at the
- * cut-over. After a failure, any method can be called again. Not thread-safe.
+ * Copies a queue. Messages can be copied while the source is in use; mutable state, such as offsets and timers, is
+ * copied at the cut-over. After a failure, any method can be called again. Not thread-safe.
  */
 public final class QueueCopy {
-    /** A cut-over ends with a round that finds nothing new; a source without one in so many is still in use. */
+    /**
+     * A cut-over ends when a round finds nothing new. After this many rounds, the source is considered still in use.
+     */
     private static final int ROUNDS_MAX = 8;
-    /** For so many rounds, overdue messages are left to the source, which keeps their order. */
+    /** For this many rounds, overdue messages are not copied, so that the source can deliver them in order. */
     private static final int PATIENT_ROUNDS = 3;
 
     /** A shard's committed offsets show acknowledgements up to a second late. */
@@ -45,7 +47,10 @@ public final class QueueCopy {
     private final DelayedCopy delayed;
     private final Map<String, TopicCopy> topics = new TreeMap<>();
     private Map<String, TopicAdmin.Change> sourceTopics = Map.of();
-    /** Whether the target's delayed messages are known for all topics, which must precede copying their messages. */
+    /**
+     * Whether the target's delayed messages have been listed for all topics. That must happen before messages are
+     * copied.
+     */
     private boolean isPrepared;
 
     /**
@@ -81,7 +86,7 @@ public final class QueueCopy {
         return new TernSource(from);
     }
 
-    /** Finds the source's new topics, creates them in the target, and reads what the target has of them. */
+    /** Finds the source's new topics, creates them in the target, and reads their existing messages there. */
     public void findTopics() {
         sourceTopics = sides.source().topics();
         for (String name : selected) {
@@ -145,7 +150,7 @@ public final class QueueCopy {
         return hadNew;
     }
 
-    /** Returns the number of the source's messages that are in the target, as far as this run has come. */
+    /** Returns how many of the source's messages this run has copied or found in the target. */
     public long done() {
         return topics.values().stream().mapToLong(TopicCopy::done).sum();
     }
@@ -154,7 +159,9 @@ public final class QueueCopy {
         return topics.values().stream().mapToLong(TopicCopy::total).sum();
     }
 
-    /** Copies all that is left, and compares both sides. Schedules are copied only if all else is the same. */
+    /**
+     * Copies the remaining data, and compares source and target. Schedules are copied only if everything else matches.
+     */
     public List<CopyCount> cutOver() {
         long beganNs = sides.from().engine().nanoTime();
         findTopics();
@@ -296,8 +303,8 @@ public final class QueueCopy {
     }
 
     /**
-     * Returns a group's retry topics in the source. For POP, RocketMQ has one for each topic, which is the value here;
-     * it is empty where the messages name their original topic.
+     * Maps a group's retry topics in the source to their original topic. RocketMQ has one POP retry topic per topic.
+     * The value is empty if each message names its own original topic.
      */
     private Map<String, String> retryTopics(CopySource.SourceGroup group, List<CopySource.SourceGroup> all) {
         String own = GroupTopics.RETRIES + group.name();

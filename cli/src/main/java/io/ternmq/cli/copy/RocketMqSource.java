@@ -54,7 +54,7 @@ final class RocketMqSource implements CopySource {
         }
     }
 
-    /** Returns the entries of a table that each broker has. */
+    /** Fetches a table from every broker, and returns the merged entries. */
     private Map<String, JsonObject> table(int code, String name) {
         Map<String, JsonObject> entries = new TreeMap<>();
         for (String broker : connection.brokerNames()) {
@@ -176,8 +176,9 @@ final class RocketMqSource implements CopySource {
     }
 
     /**
-     * The timer topic holds all timers, delivered or not, and their cancellations. A broker does not tell exactly which
-     * it has delivered, so those due within the next seconds are awaited instead of listed.
+     * RocketMQ's timer topic holds all timers, delivered or not, and their cancellations. The broker does not report
+     * exactly which are delivered, so this method waits for the timers that are due within seconds instead of listing
+     * them.
      */
     private void forEachTimer(String broker, Consumer<Delayed> action) {
         var timers = new Partition(TIMER_TOPIC, broker, 0);
@@ -243,7 +244,7 @@ final class RocketMqSource implements CopySource {
         return ((Origin) message.origin()).isPacked();
     }
 
-    /** RocketMQ has no request that lists them. */
+    /** RocketMQ has no request that lists pending transactions. */
     @Override
     public List<String> undecided() {
         return List.of();

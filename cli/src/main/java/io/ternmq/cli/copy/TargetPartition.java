@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a partition of the target holds. It is known only from reading it, never from having sent it. */
+/** The content of a target partition, as read back from the target. Sends are never assumed to have succeeded. */
 final class TargetPartition {
     /** One message in this many is indexed. */
     private static final int INDEX_INTERVAL = 2_048;
@@ -36,7 +36,7 @@ final class TargetPartition {
         long checksums;
     }
 
-    /** Tells the origins of messages. */
+    /** Validates the origin of each message in the target. */
     interface Origins {
         /**
          * Returns the first retained offset of the source partition that a message came from; empty if it was not
@@ -97,7 +97,10 @@ final class TargetPartition {
         return end;
     }
 
-    /** Returns the offset of the first message that had at least this offset in the source partition, or the end. */
+    /**
+     * Translates a source offset: returns the target offset of the first message copied from that offset or a later
+     * one, or else the end offset.
+     */
     long offsetOf(Partition source, long sourceOffset) {
         Part part = part(source);
         if (part.index.isEmpty() || sourceOffset > part.lastOffset) {

@@ -104,7 +104,10 @@ final class TernSource implements CopySource {
         return resolved;
     }
 
-    /** The embedded engine does not tell, so the admin interface is asked about a body that looks compressed. */
+    /**
+     * The embedded engine does not report compression, so a body that looks compressed is checked through the admin
+     * API.
+     */
     @Override
     public boolean isPacked(Partition partition, StoredMessage message) {
         if (message.origin() instanceof Origin origin) {

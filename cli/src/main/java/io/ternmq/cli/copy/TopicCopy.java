@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class TopicCopy {
     private static final int BATCH_COUNT = 2_000;
     private static final int BATCH_BYTES = 1 << 20;
-    /** Allowed for a message's fixed fields and the mark, beyond its body and headers. */
+    /** The size allowance for a message's fixed fields and copy marker, in addition to its body and headers. */
     private static final int MESSAGE_BYTES = 512;
 
     private final String topic;
@@ -34,14 +34,14 @@ final class TopicCopy {
     private final Runnable beforeWrite;
     private final Map<String, Cursor> cursors = new LinkedHashMap<>();
     private final Map<Partition, TargetPartition> targets = new LinkedHashMap<>();
-    /** The messages that a database keeps in the topic for the retry of one group, with that group. */
+    /** A message's position, and the group that it is a retry for. A database stores retries in the original topic. */
     private final Map<WaitingCopies.Place, String> retries = new LinkedHashMap<>();
 
     private final Set<WaitingCopies.Copy> delivered = new HashSet<>();
     private PartitionLayout layout;
     private boolean isReadBack;
 
-    /** What all topics of a copy share. */
+    /** The state shared by all topics of a copy. */
     record Sides(CopySource source, CopyEndpoint from, CopyEndpoint to, WaitingCopies waiting) {}
 
     /** The progress in a source partition. Each run starts at the beginning, to count what earlier runs copied. */
@@ -75,7 +75,7 @@ final class TopicCopy {
         return layout;
     }
 
-    /** Takes the source's current partitions. Only a dead-letter topic may gain some. */
+    /** Updates the list of source partitions. Only a dead-letter topic may gain partitions. */
     void update(List<Partition> sources) {
         if (layout.kind() != PartitionLayout.Kind.SINGLE && !sources.equals(layout.sources())) {
             throw new InvalidRequestException("topic '" + name() + "' in the source: now " + sources.size()
@@ -92,7 +92,7 @@ final class TopicCopy {
         return NameEscaping.unescape(topic);
     }
 
-    /** Reads what is new in the target. Throws if this copy did not write it. */
+    /** Reads the target's new messages. Throws if one of them was not written by a copy. */
     void readBack() {
         sides.to().awaitSends();
         targets.values().forEach(target -> target.readBack(this::check));
@@ -241,7 +241,7 @@ final class TopicCopy {
             }
             List<OutgoingMessage> batch = messages.subList(from, to);
             prepareSend();
-            // only a single message can be compressed, and its body may fit only then
+            // Batches cannot be compressed, and a large body may fit only if it is compressed.
             Object unused = sides.to()
                     .await(sides.to()
                             .sending(
@@ -268,9 +268,9 @@ final class TopicCopy {
     }
 
     /**
-     * Translates a group's offsets. It never skips a message that the group has not consumed in the source.
+     * Translates a group's offsets. No message that the group has not consumed in the source is skipped.
      *
-     * @param committed by source partition; one that is missing is not consumed at all
+     * @param committed the offsets by source partition; a missing partition has not been consumed at all
      */
     Map<Partition, Long> translate(Map<Partition, Long> committed) {
         Map<Partition, Long> offsets = new LinkedHashMap<>();
@@ -292,7 +292,7 @@ final class TopicCopy {
         return offsets;
     }
 
-    /** Returns the number of source messages that this run has passed. */
+    /** Returns the number of source messages that this run has processed. */
     long done() {
         return cursors.values().stream()
                 .mapToLong(cursor -> cursor.next - cursor.begin)

@@ -21,7 +21,7 @@ final class WaitingCopies {
 
     private final Map<String, List<Copy>> byId = new HashMap<>();
 
-    /** A message's place in a partition. */
+    /** A message's partition and offset. */
     record Place(Partition partition, long offset) {}
 
     /** One delayed message or retry. */
@@ -39,7 +39,7 @@ final class WaitingCopies {
 
         @Nullable
         Place deliveredInTarget;
-        /** The recall handle in the target, if it waited there at the start of the round. */
+        /** The message's recall handle in the target, if it was still pending there when the round started. */
         @Nullable
         String handle;
 

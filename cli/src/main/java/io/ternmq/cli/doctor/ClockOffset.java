@@ -6,13 +6,13 @@ import java.util.Comparator;
 
 /** The range in which the offset of a node's clock from this machine's must lie, in milliseconds. */
 record ClockOffset(String node, long minMs, long maxMs) {
-    /** The skew from which a cluster avoids a node as its leader. */
+    /** The clock skew at which a cluster stops choosing a node as leader. */
     private static final long SKEW_MS_MAX = 1_000;
 
     private static final String REMEDY =
             "synchronize the clocks by NTP: delays, schedules and retention follow the leader's clock";
 
-    /** The node's inspection lies between the request and the response. */
+    /** Computes the range from the fact that the node read its clock between our request and its response. */
     static ClockOffset of(String node, long requestMs, NodeReport report, long responseMs) {
         return new ClockOffset(
                 node,

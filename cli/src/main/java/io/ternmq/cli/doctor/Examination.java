@@ -42,7 +42,7 @@ public final class Examination {
                         + " 'tern doctor --data DIR' checks a stopped server's machine");
     }
 
-    /** Returns the addresses to inspect: a single server has only the empty one. */
+    /** Returns the node addresses to inspect; for a single server, one empty address. */
     static List<String> nodes(ServerAdmin admin) {
         List<String> addresses =
                 admin.cluster().nodes().stream().map(NodeStatus::address).toList();
@@ -143,7 +143,7 @@ public final class Examination {
                             "groups",
                             issue.messages() + " transactions are pending after several checks",
                             "start a producer of their group, so that it can commit or roll back"));
-                case SERVER -> {} // reported as health
+                case SERVER -> {} // the health check already reports this
             }
         }
         (issues.isEmpty() ? List.of(Finding.ok("groups", "no group lags or has dead letters")) : issues)

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Judges the measurements of one node. */
+/** Evaluates the measurements of one node. */
 public final class NodeChecks {
     private static final long MIB = 1024 * 1024;
     private static final long GIB = 1024 * MIB;
@@ -18,7 +18,7 @@ public final class NodeChecks {
     /** Half of the default election timeout: a longer stall can cost a leader its leadership. */
     private static final long FSYNC_MICROS_MAX = 500_000;
 
-    /** Segments, indexes and jars. */
+    /** The file descriptors needed for segments, indexes and jars. */
     private static final int FILES_BESIDE_CONNECTIONS = 1_024;
 
     private static final int USED_PERCENT_MAX = 85;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** A zip file for a bug report. No part of it is read from messages, users or alert channels. */
+/** A zip file for a bug report. It contains no messages, users or alert channels. */
 public final class SupportBundle {
     private final Map<String, String> files = new TreeMap<>();
 

@@ -54,7 +54,7 @@ public final class CliMqttClient implements AutoCloseable {
     private final MqttTransport transport;
     private final BlockingQueue<Packet> unread = new ArrayBlockingQueue<>(UNREAD_MAX);
 
-    /** One thread reads, and one pings while the caller waits for its input or output. */
+    /** One thread reads. The other sends pings while the caller is blocked on standard input or output. */
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, work -> {
         Thread thread = new Thread(work, "tern-mqtt-client");
         thread.setDaemon(true);
@@ -212,7 +212,7 @@ public final class CliMqttClient implements AutoCloseable {
                 (name, value) -> user.code(MqttBytes.USER_PROPERTY).text(name).text(value));
         if (!send(packet.sized(user).bytes(body).packet((PUBLISH << 4) | (qos << 1) | (retains ? 1 : 0)))) {
             while (true) {
-                settle(response()); // ends with the reason
+                settle(response()); // throws with the reason for the disconnect
             }
         }
     }

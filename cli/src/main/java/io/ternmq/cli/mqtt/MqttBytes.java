@@ -110,7 +110,7 @@ final class MqttBytes {
         return this;
     }
 
-    /** Appends the other's bytes after their length. */
+    /** Appends the given bytes, prefixed with their length. */
     MqttBytes sized(MqttBytes other) {
         int length = other.out.size();
         for (; length >= 0x80; length >>= 7) {

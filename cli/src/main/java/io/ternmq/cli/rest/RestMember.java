@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** A group member that leases one message at a time over HTTP. Not thread-safe. */
 final class RestMember implements QueueAccess.Member {
 
-    /** Short, so that {@link #wakeUp} has nothing to do. */
+    /** Short, so that {@link #wakeUp} need not interrupt a wait. */
     static final Duration WAIT_MAX = Duration.ofMillis(500);
 
     /** How long the next program in a pipe may take to read a message before another member gets it. */
@@ -54,7 +54,7 @@ final class RestMember implements QueueAccess.Member {
         this.outageReporter = new OutageReporter(notices, nanoClock);
     }
 
-    /** Over HTTP a new group starts at the oldest message, so one that wants the latest is moved there first. */
+    /** Over HTTP, a new group starts at the oldest message. To start at the latest, its offsets are reset first. */
     @Override
     public void join() {
         ServerAdmin admin = connection.admin();

@@ -1,4 +1,4 @@
-/** Carries the commands over an HTTP port: that of a server, or of an application's console. */
+/** Sends the commands' requests to the HTTP port of a server or of an application's console. */
 @NullMarked
 package io.ternmq.cli.rest;
 

@@ -2,7 +2,7 @@ package io.ternmq.cli.terminal;
 
 import picocli.CommandLine.Option;
 
-/** The help option, which is the only one of a command that groups subcommands. */
+/** The {@code --help} option. A command that only groups subcommands has no other option. */
 public abstract class HelpOption {
 
     @SuppressWarnings("unused") // read by picocli

@@ -3,8 +3,8 @@ package io.ternmq.cli.terminal;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whoever reads this process's standard output. A message counts as consumed only after the reader has read its
- * printed form, so that {@code tern sub … | head -1} consumes exactly one message.
+ * The reader of this process's standard output. A message counts as consumed only after the reader has read its printed
+ * form, so that {@code tern sub … | head -1} consumes exactly one message.
  */
 public interface OutputReader {
 

@@ -47,7 +47,6 @@ public final class StopSignal implements AutoCloseable {
         return stopped;
     }
 
-    /** Waits for the stop signal. */
     public void await() throws InterruptedException {
         signalled.await();
     }

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Returns the topics in which a shard has offsets of further groups.
+ * Returns the topics in which a shard has offsets of groups other than the known ones.
  *
- * @param known by topic, the groups that do not count
+ * @param known the groups to ignore, by topic
  */
 public record FindOtherGroups(Map<String, Set<String>> known) implements ShardRequest<Set<String>> {
-    /** Returns what asks all shards of the node except the given one. */
+    /** Returns a lookup that queries every shard of the node except the given one. */
     public static PeerGroups peersOf(Node node, int number) {
         return known -> {
             List<CompletableFuture<Set<String>>> calls = node.router().shards().stream()

@@ -2,7 +2,7 @@ package io.ternmq.node;
 
 import io.ternmq.broker.request.Callback;
 
-/** What executes the requests of a {@link ShardHandle}: a local shard, or the link to another node. */
+/** Executes the requests of a {@link ShardHandle}: a local shard, or the link to another node. */
 public interface ShardLeader {
     /**
      * Makes one attempt. Call on the caller's event loop.

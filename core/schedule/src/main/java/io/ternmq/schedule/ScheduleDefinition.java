@@ -92,7 +92,7 @@ public record ScheduleDefinition(
                 schedule.body());
     }
 
-    /** @param setsPaused false to leave an existing schedule paused or running */
+    /** @param setsPaused false to keep an existing schedule's paused state */
     ScheduleAdmin.Schedule schedule(boolean setsPaused) {
         Timing.Interval interval = timing instanceof Timing.Interval given ? given : null;
         return new ScheduleAdmin.Schedule(

@@ -39,12 +39,12 @@ public interface ScheduleStore {
     /** Rejects a topic that a schedule cannot send to. Any thread; does not block. */
     void checkTopic(String topic);
 
-    /** Returns all schedules by name, or nothing if only this store's successful writes have changed them. */
+    /** Returns all schedules by name, or nothing if no other process has changed them since the last call. */
     Optional<Map<String, Stored>> readIfChanged();
 
     boolean put(String name, Stored schedule);
 
-    /** Stores a message and the schedule's new progress, both or neither. */
+    /** Stores a message and the schedule's new progress atomically. */
     boolean send(String name, Stored before, Stored after, TickMessage message);
 
     boolean delete(String name);

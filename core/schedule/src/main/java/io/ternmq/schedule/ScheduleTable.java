@@ -26,7 +26,7 @@ final class ScheduleTable {
     private final ScheduleStore store;
     private final Map<String, ActiveSchedule> running = new TreeMap<>();
 
-    /** What could not be loaded, so that it is logged only once. */
+    /** The schedules that could not be loaded, so that each is logged only once. */
     private final Map<String, Stored> unreadable = new HashMap<>();
 
     /** Another process has changed the schedule; the operation must be repeated after {@link #refresh}. */

@@ -29,7 +29,7 @@ final class ApiExceptions {
                     NOT_PERMITTED,
                     UNAUTHENTICATED -> new InvalidRequestException(detail);
             case UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN ->
-                new OutcomeUnknownException(detail); // the transaction was already ended, outcome unknown
+                new OutcomeUnknownException(detail); // an unknown transaction has already ended
             case BUSY -> new BusyException(detail);
             case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
             case STOPPED -> new ClosedException(detail);

@@ -42,7 +42,6 @@ final class EmbeddedMember implements GroupMember {
     private final Map<String, TopicSubscription> subscriptions = new HashMap<>();
     private volatile boolean closed;
 
-    /** The dependencies that all members share. */
     record Dependencies(
             EmbeddedShardAccess access,
             ConsumeService receiving,
@@ -116,7 +115,6 @@ final class EmbeddedMember implements GroupMember {
         });
     }
 
-    /** A receive request in progress. */
     private final class PendingReceive
             extends FutureResponseBuilder<LeasedMessageSink, ReceiveOutcome, LeasedMessage, List<LeasedMessage>>
             implements ReceiveCollector {

@@ -85,9 +85,10 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Starts to measure sends and to record the metric history, until the queue is closed. Only a console pays for that.
+     * Starts measuring sends and recording the metric history, until the queue is closed. Only a console calls this, so
+     * other applications avoid the cost.
      *
-     * @param metricsOfProcess takes the directory whose disk it measures
+     * @param metricsOfProcess creates the process metrics, given the directory whose disk they measure
      * @return the data directory, or for a queue in memory a temporary directory that is deleted with it
      */
     public synchronized Path monitor(Function<Path, Supplier<List<MetricsSnapshot.Family>>> metricsOfProcess) {

@@ -25,7 +25,7 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     private static final AdminCaller APPLICATION = new AdminCaller(Principal.OWNER, EmbeddedClient.HOST, "application");
 
-    /** The areas that need the alert module, which only a console brings. */
+    /** The admin areas that need the alert module, which is present only with a console. */
     private static final Set<Class<?>> CONSOLE_AREAS = Set.of(AlertAdmin.class, DefinitionAdmin.class);
 
     private final EmbeddedNode node;

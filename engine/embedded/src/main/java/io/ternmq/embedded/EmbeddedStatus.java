@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /** Reports health and lag without blocking. Thread-safe. */
 record EmbeddedStatus(EmbeddedShardAccess access, Client application, EmbeddedNode node, BooleanSupplier isDiskFull) {
 
-    /** Gives the reasons of a server's health endpoint, with the remedies of an application. */
+    /** Reports the same reasons as a server's health endpoint, with remedies that apply to an application. */
     Health health() {
         ShardStats stats = access.shard().stats();
         if (access.isClosed() || stats.stoppedReason() != null) {

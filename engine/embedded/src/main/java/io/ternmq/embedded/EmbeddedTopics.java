@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Looks up topics and groups, creating them on first use. Thread-safe. */
 final class EmbeddedTopics {
 
-    /** The name of the only broker. */
     static final String BROKER = "embedded";
 
     private static final int CACHED_MAX = 10_000;

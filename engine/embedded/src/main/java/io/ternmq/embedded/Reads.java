@@ -44,7 +44,6 @@ final class Reads {
         return response;
     }
 
-    /** A read request in progress. */
     private final class PendingRead
             extends FutureResponseBuilder<RecordSink, OffsetReadResult, StoredMessage, ReadResponse> {
 

@@ -36,7 +36,7 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open}, for a caller that must see all that the queue stores.
+     * Like {@link #open}, but fails unless the database user can read everything that the queue stores.
      *
      * @throws io.ternmq.UnavailableException if this login could not see schedules and attributes
      */

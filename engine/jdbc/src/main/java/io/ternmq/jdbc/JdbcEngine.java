@@ -228,7 +228,7 @@ final class JdbcEngine implements Engine {
         return new DatabaseAdmin(adminParts, timeout);
     }
 
-    /** Makes a process that deletes no other messages apply the topics' own retention. */
+    /** Enables per-topic retention in a process that does not apply the default retention. */
     void enforceTopicRetention() {
         every(
                 RETENTION_EVERY,

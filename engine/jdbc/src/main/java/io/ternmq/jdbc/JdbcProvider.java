@@ -72,7 +72,7 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     /**
-     * Returns the partition that a send to the selected one would go to, which differs in a priority topic.
+     * Returns the partition that a send would actually go to. In a priority topic, it may differ from the selected one.
      *
      * @param engine one that this provider has opened
      */
@@ -81,7 +81,7 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     /**
-     * Limits the heap that prefetched and unacknowledged messages take; one group's topic gets a quarter of it.
+     * Limits the heap for prefetched and unacknowledged messages. One group may use a quarter of it for one topic.
      *
      * @param engine one that this provider has opened, and that consumes nothing yet
      */

@@ -110,7 +110,8 @@ final class JdbcRecalls {
                     boolean isVisible = isSendVisible(connection, handle);
                     Row row = probe(connection, handle);
                     if (row == Row.PRESENT) {
-                        forgetId(connection, topic, handle); // first, so that no crash leaves an id without its message
+                        // deleted first, so that a crash cannot leave a deduplication id without its message
+                        forgetId(connection, topic, handle);
                         return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
                     }
                     return isVisible ? row : Row.LOCKED;
@@ -199,7 +200,10 @@ final class JdbcRecalls {
         }
     }
 
-    /** Lets a recalled message be sent again within the deduplication window of its topic, which must be cached. */
+    /**
+     * Removes a recalled message's id from the deduplication window, so that it can be sent again. The topic must be
+     * cached.
+     */
     private void forgetId(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
         JdbcTopic cached = jdbcTopics.cached(topic);
         if (cached != null && cached.deduplicationMs() > 0) {

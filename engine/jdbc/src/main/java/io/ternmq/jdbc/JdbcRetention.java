@@ -67,7 +67,7 @@ final class JdbcRetention {
     /** Whether the last pass left rows to delete. */
     private boolean isUnfinished;
 
-    /** The topics with their own retention that this round has not finished, in turn. */
+    /** The queue of topics with their own retention that this round has not finished yet. */
     private final Deque<Integer> pendingTopics = new ArrayDeque<>();
 
     private record LogRow(long number, long beganMs) {}
@@ -108,7 +108,7 @@ final class JdbcRetention {
         }
     }
 
-    /** Applies only the topics' own retention, for a process that does not know the time for the others. */
+    /** Applies only per-topic retention, for a process that does not know the default retention time. */
     void enforceTopics(Session background) {
         try {
             enforceTopics(background, false, nanoTime.getAsLong());

@@ -41,7 +41,7 @@ final class OffsetReads implements AutoCloseable {
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
-    /** @param isTool whether a read without a group also gets the dead letters that were retried for one group */
+    /** @param isTool whether a read without a group also returns dead letters that were retried for a specific group */
     OffsetReads(
             boolean isTool,
             Session session,
@@ -98,7 +98,8 @@ final class OffsetReads implements AutoCloseable {
         boolean readNow(Connection connection) throws SQLException {
             jdbcTopics.refresh(connection, request.partition().topic());
             if (jdbcTopics.isPaused(request.group())) {
-                jdbcTopics.refreshGroup(connection, request.group()); // no heartbeat does this for a plain reader
+                // a reader without a group has no heartbeat that would refresh the group
+                jdbcTopics.refreshGroup(connection, request.group());
             }
             if (jdbcTopics.isPaused(request.group())) {
                 return false;

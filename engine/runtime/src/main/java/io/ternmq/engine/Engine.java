@@ -180,7 +180,7 @@ public interface Engine extends AutoCloseable {
     /** Reads from an offset, long-polling if no message is available. */
     CompletableFuture<ReadResponse> read(ReadRequest request);
 
-    /** Returns how many messages of a partition a reader should request ahead; 0 where that would hide no latency. */
+    /** Returns how many messages of a partition a reader should prefetch; 0 if prefetching would not reduce latency. */
     default int readAheadCount() {
         return 0;
     }
@@ -209,13 +209,13 @@ public interface Engine extends AutoCloseable {
     /** Returns the health status and its reasons. A failed future means that the instance is down. */
     CompletableFuture<Health> health();
 
-    /** Returns the operations that must not depend on {@link #serverAdmin}; empty unless the engine is a client. */
+    /** Returns the admin operations that use RocketMQ's requests; empty unless the engine is a network client. */
     default Optional<ProtocolAdmin> protocolAdmin() {
         return Optional.empty();
     }
 
     /**
-     * Returns the admin interface, with the rights of whoever opened the engine. The result is cheap and not
+     * Returns the admin interface, with the rights of the user who opened the engine. The result is cheap and not
      * thread-safe. Its operations block, and throw {@link io.ternmq.admin.AdminException} if they are rejected or
      * {@link io.ternmq.TernMQException} if they get no response.
      */

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations that a network client sends as RocketMQ's requests instead of through {@link Engine#serverAdmin}, so
- * that they also work with Apache RocketMQ and with earlier TernMQ servers. They mean what {@link io.ternmq.Admin} says.
+ * The admin operations that a network client sends as RocketMQ requests instead of through {@link Engine#serverAdmin},
+ * so that they also work with Apache RocketMQ and older TernMQ servers. {@link io.ternmq.Admin} specifies them.
  */
 public interface ProtocolAdmin {
 
@@ -30,6 +30,6 @@ public interface ProtocolAdmin {
 
     ScheduleAdmin schedules();
 
-    /** Makes this client notice at once that a topic has been changed in another way. */
+    /** Invalidates the cached route of a topic that was changed through another interface. */
     void forgetRoute(String topic);
 }

@@ -77,7 +77,9 @@ public final class StoredMessage {
         return new StoredMessage(partition, offset, body, newAttempt, sentAt, storedAt, decoder);
     }
 
-    /** Returns the source of the details, from which its engine can read single values without decoding all. */
+    /**
+     * Returns the decoder of the details, from which the engine can read single values without decoding all of them.
+     */
     public Supplier<Details> decoder() {
         return decoder;
     }

@@ -90,7 +90,7 @@ public final class EngineMQ implements TernMQ {
         return unwrap(queue).stored;
     }
 
-    /** Makes closing the instance first close something that uses its engine. */
+    /** Registers a resource that uses the engine. Closing the instance closes that resource first. */
     public static void closeWith(TernMQ queue, Runnable closer) {
         unwrap(queue).closers.add(closer);
     }

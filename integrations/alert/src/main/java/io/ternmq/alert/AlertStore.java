@@ -25,13 +25,9 @@ final class AlertStore {
         this.settings = settings;
     }
 
-    /** The kinds of stored entries. */
     enum EntryKind {
-        /** Rules by name. */
         RULE(AlertRule.class),
-        /** Channels by name. */
         CHANNEL(StoredChannel.class),
-        /** Silences by id. */
         SILENCE(AlertSilence.class),
         /** The notification state of each channel. */
         TOLD(NotifiedAlerts.class);

@@ -102,8 +102,8 @@ public final class Alerts implements AutoCloseable {
     /**
      * Applies the changes that other servers have made to a shared store.
      *
-     * @param withNotified whether to also take over what the channels were last notified of, because this server
-     *     notifies them from now on
+     * @param withNotified whether to also load the channels' notification state, because this server takes over sending
+     *     notifications
      */
     public synchronized void reload(boolean withNotified) {
         rules.clear();
@@ -175,7 +175,8 @@ public final class Alerts implements AutoCloseable {
         }
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        metrics.remove(AlertMetric.BACKUP_AGE); // no shard samples it, and an older leader could not decode it
+        // shards do not sample this metric, and an older leader could not decode it
+        metrics.remove(AlertMetric.BACKUP_AGE);
         if (metrics.remove(AlertMetric.EXPIRING)) { // it is sampled with the lag, which an older leader can decode
             metrics.add(AlertMetric.LAG_SECONDS);
         }
@@ -317,7 +318,6 @@ public final class Alerts implements AutoCloseable {
         return requireExisting("rule", name, rules.get(name));
     }
 
-    /** Creates or replaces a rule. */
     public AlertRule putRule(AlertRule rule) {
         synchronized (this) {
             checkLimit("rules", rules, rule.name());

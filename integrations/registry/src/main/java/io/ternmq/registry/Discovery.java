@@ -95,7 +95,6 @@ public final class Discovery implements AutoCloseable {
         }
     }
 
-    /** Stops watching. */
     @Override
     public void close() {
         watch.close();

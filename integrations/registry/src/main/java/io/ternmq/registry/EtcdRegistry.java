@@ -90,7 +90,7 @@ final class EtcdRegistry implements Registry {
         return values(Map.of("key", encoded(name)), waitMax).stream().findFirst();
     }
 
-    /** Returns the values of a key range; after the first call, once they have changed. */
+    /** Returns the values of a key range. Every call after the first waits until they have changed. */
     private List<String> values(Map<String, Object> range, Duration waitMax) throws IOException, InterruptedException {
         long known = revision;
         revision = 0; // reset in case the request fails: an etcd that has lost its data restarts its revision

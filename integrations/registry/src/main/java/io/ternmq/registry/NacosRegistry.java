@@ -188,7 +188,7 @@ final class NacosRegistry implements Registry {
         token = RegistryJson.text(RegistryJson.read(response.body()), "accessToken");
     }
 
-    /** Keeps using the API that last existed. It changes when Nacos is upgraded. */
+    /** Remembers the API version that worked last, and switches if Nacos has been upgraded. */
     private Response sendToEitherApi(String method, Route route, String query, String body)
             throws IOException, InterruptedException {
         Response response = sendOnce(method, route, query, body);

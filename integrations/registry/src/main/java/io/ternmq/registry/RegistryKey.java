@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the text stored under a key of a registry. Never logs the text. */
+/** Watches the text stored under a key of a registry. Never logs the text. */
 public final class RegistryKey implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryKey.class);
@@ -54,7 +54,7 @@ public final class RegistryKey implements AutoCloseable {
 
     /**
      * Calls the listener on a background thread with the current text, and then with each new one, until the result is
-     * closed. An outage and a deleted key are logged, and are no change.
+     * closed. An outage or a deleted key is logged, but not reported to the listener.
      */
     public static RegistryKey follow(ServiceAddress address, RegistryAccess access, Consumer<String> listener) {
         var key = new RegistryKey(address, address.kind().open(address, access, Duration.ZERO), listener);

@@ -2,7 +2,7 @@ package io.ternmq.registry;
 
 import java.time.Duration;
 
-/** A background thread that reads from a registry again and again until it is closed. Thread-safe. */
+/** A background thread that reads from a registry repeatedly until it is closed. Thread-safe. */
 final class RegistryWatch implements AutoCloseable {
 
     /** How long one read waits for a change. */

@@ -64,7 +64,7 @@ final class ZooKeeperRegistry implements Registry {
                 return client.setData(node, data, ANY_VERSION);
             }
             Op create = Op.create(node, data, acl(true), CreateMode.EPHEMERAL);
-            // The node of an earlier session would disappear with that session.
+            // Replaces the node of an earlier session, which would disappear when that session expires.
             return client.multi(found == null ? List.of(create) : List.of(Op.delete(node, ANY_VERSION), create));
         });
     }

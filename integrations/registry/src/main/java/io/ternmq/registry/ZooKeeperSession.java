@@ -24,7 +24,7 @@ final class ZooKeeperSession implements AutoCloseable {
     private final Runnable onEvent;
     private final List<Path> files = new ArrayList<>();
     private final ZooKeeper client;
-    /** Open while the client is connected, or will never be again. */
+    /** Released while the client is connected, or once the session has ended for good. */
     private volatile CountDownLatch settled = new CountDownLatch(1);
 
     /** @param onEvent called on ZooKeeper's thread when a watch fires or the connection changes */

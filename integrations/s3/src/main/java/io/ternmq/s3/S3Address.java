@@ -23,13 +23,13 @@ record S3Address(
         String prefix,
         String region,
         @Nullable Path credentialsFile) {
-    /** What S3-compatible servers without regions expect. It only goes into signatures. */
+    /** The region that S3-compatible servers without regions expect. It is used only in signatures. */
     private static final String REGION = "us-east-1";
 
     private static final Pattern FORM = Pattern.compile(
             "s3\\+(https?://(?:[\\w.-]+|\\[[0-9A-Fa-f:]+])(?::\\d{1,5})?)/([\\w.-]{3,63})(/[\\w./=-]*)?(?:\\?(.*))?");
 
-    /** Errors do not repeat the text, because a mistaken one may contain a secret. */
+    /** Errors do not quote the address, because a malformed one may contain a secret. */
     static S3Address parse(String destination) {
         Matcher parts = FORM.matcher(destination);
         if (!parts.matches() || URI.create(parts.group(1)).getHost() == null) {

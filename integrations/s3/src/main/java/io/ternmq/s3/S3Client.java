@@ -78,7 +78,7 @@ final class S3Client {
         try {
             byte[] unused = request("DELETE", path(name), NO_BODY, 0, TEXT_BYTES_MAX);
         } catch (NoSuchFileException gone) {
-            // some servers report this, and Amazon's does not
+            // some S3-compatible servers report a missing object, but Amazon S3 does not
         }
     }
 
@@ -125,7 +125,7 @@ final class S3Client {
         } catch (XMLStreamException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
             throw new IOException(location() + ": a malformed listing (expected: an S3-compatible server)", e);
         }
-        // An incomplete listing must not pass for a whole one: pruning relies on knowing every manifest.
+        // An incomplete listing must fail, because pruning relies on seeing every manifest.
         String token = fields.getOrDefault("NextContinuationToken", "");
         if (!"false".equals(fields.get("IsTruncated")) && token.isEmpty()) {
             throw new IOException(location() + ": an incomplete listing (expected: a server with ListObjectsV2)");

@@ -1,7 +1,6 @@
 package io.ternmq.s3;
 
 import io.ternmq.node.backup.BackupStore;
-import java.util.ServiceLoader;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * assumed and no other service is asked for credentials.
  */
 public final class S3Provider implements BackupStore.Provider {
-    /** For {@link ServiceLoader}. */
     public S3Provider() {}
 
     @Override

@@ -16,15 +16,16 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups in a bucket. Not every server has conditional writes, so the lock is a lease: a writer puts an object of its
- * own, gives way if it then lists another writer's recent one, and renews it while it works. Not thread-safe.
+ * Backups in a bucket. Not every server has conditional writes, so the lock is a lease. A writer puts its own lock
+ * object, then lists the others, and backs off if it finds a recent one. It renews its object while it works. Not
+ * thread-safe.
  */
 final class S3Store implements BackupStore {
     private static final String LOCK = "backup.lock-";
     private static final Pattern LOCK_NAME = Pattern.compile("backup\\.lock-[0-9a-f]{1,16}");
     private static final Duration RENEWAL = Duration.ofMinutes(1);
 
-    /** A writer that could not renew for this long gives up, well before others ignore its lock. */
+    /** A writer that could not renew its lock for this long aborts, well before others consider the lock expired. */
     private static final Duration LOST = Duration.ofMinutes(6);
 
     private static final Duration STALE = Duration.ofMinutes(15);

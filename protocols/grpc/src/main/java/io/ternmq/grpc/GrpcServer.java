@@ -163,7 +163,7 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server that stands for all shards.
+     * Starts a gateway server, which forwards calls to all shards.
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
@@ -245,7 +245,7 @@ public final class GrpcServer implements AutoCloseable {
         ClientThrottles throttles = new ClientThrottles(sendRate, clock.time());
         GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
-        throttles.setSendRate(sendRate, clock.time()); // in case it changed before the connection was listed
+        throttles.setSendRate(sendRate, clock.time()); // in case the rate changed before the connection was registered
         boolean isCharged = host.charge().apply(CONNECTION_BYTES) == null;
         if (!isCharged) {
             connection.close();

@@ -12,12 +12,12 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the HTTP server needs from a queue.
+ * The HTTP server's dependencies on the queue that it serves.
  *
- * @param clock the wall clock, which stamps messages
+ * @param clock the wall clock, for message timestamps
  * @param time the queue's time, against which relative times are resolved
  * @param offload runs work that is too slow for an event loop
- * @param sessionSecret signs logins, if the queue gives all its servers the same secret; otherwise null
+ * @param sessionSecret the key for session cookies, if all servers of the queue share one; otherwise null
  */
 public record HttpBackend(
         HttpMessaging messaging,

@@ -305,7 +305,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxInitialLineLength(URL_CHARS_MAX)
                 .setCompressionSupported(true)
                 .setInitialSettings(new Http2Settings().setMaxHeaderListSize(HEADER_BYTES_MAX))
-                .setPerFrameWebSocketCompressionSupported(false) // Vert.x handles no WebSocket
+                .setPerFrameWebSocketCompressionSupported(false) // Vert.x's WebSocket support is not used
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setTcpNoDelay(true);
         Promise<io.vertx.core.http.HttpServer> listening = Promise.promise();

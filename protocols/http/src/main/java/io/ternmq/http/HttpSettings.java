@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Settings of the HTTP server.
  *
  * @param host the address to listen on
- * @param isProxied whether other machines reach even a loopback address, through a proxy on this one
+ * @param isProxied whether a local proxy makes the server reachable from other machines even on a loopback address
  * @param ports the ports to listen on; 0 picks a free one
  * @param portFallback whether to fall back to a free port if a port is in use; true when the port was not set explicitly
  * @param hostNames the accepted Host names, in addition to localhost and IP addresses
@@ -38,7 +38,6 @@ public record HttpSettings(
 
         ServerResource.Identity identity,
         Supplier<List<SettingView>> settings) {
-    /** The default port. */
     public static final int PORT = 8080;
 
     public HttpSettings {

@@ -72,7 +72,9 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
         return found;
     }
 
-    /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
+    /**
+     * Returns only the file's certificate blocks, skipping other content such as a private key or a byte order mark.
+     */
     private static InputStream certificateBlocks(Path file) throws IOException {
         String blocks = CERTIFICATE
                 .matcher(ascii(file))

@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TernConsole implements AutoCloseable {
 
-    /** The default port. */
     public static final int PORT = 9_880;
 
     private static final Logger LOG = LoggerFactory.getLogger(TernConsole.class);
@@ -99,8 +98,8 @@ public final class TernConsole implements AutoCloseable {
         }
 
         /**
-         * Sets the address to listen on. Beyond loopback, every request needs the {@linkplain #token token} or a user's
-         * login. The console speaks plain HTTP, so put a TLS proxy in front of it there.
+         * Sets the address to listen on. On an address other than loopback, every request needs the {@linkplain #token
+         * token} or a user's login. The console serves plain HTTP, so put a TLS proxy in front of such an address.
          *
          * @param address a local IP address or host name, or {@code 0.0.0.0} for all; by default {@code 127.0.0.1}
          * @return this builder
@@ -128,8 +127,9 @@ public final class TernConsole implements AutoCloseable {
         }
 
         /**
-         * Sets the secret that gives full access, and requires a login on loopback too. Without it, a console beyond
-         * loopback generates one in the file {@code http-token} of its {@linkplain #directory directory}.
+         * Sets the secret that gives full access. Setting it makes a login necessary even on loopback. If it is not set
+         * and the address is not loopback, the console generates a token in the file {@code http-token} of its
+         * {@linkplain #directory directory}.
          *
          * @param secret at least 16 characters
          * @return this builder
@@ -144,7 +144,7 @@ public final class TernConsole implements AutoCloseable {
         }
 
         /**
-         * Sets where the generated token and the key of users' secrets are kept, once there are any.
+         * Sets the directory for the generated token and for the key that encrypts users' secrets.
          *
          * @param path by default the directory of a {@code file:} queue, a temporary one for {@code mem:}, and
          *     {@code ./ternmq-console} for a database
@@ -156,8 +156,8 @@ public final class TernConsole implements AutoCloseable {
         }
 
         /**
-         * Accepts requests for a host name. Others than {@code localhost} and IP addresses are rejected by default, to
-         * prevent DNS rebinding.
+         * Accepts requests for a host name. By default only {@code localhost} and IP addresses are accepted, to prevent
+         * DNS rebinding.
          *
          * @param name the name under which browsers reach the console
          * @return this builder

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a {@link WebServer} listens.
  *
- * @param host beyond loopback, every request needs a login or the token in the file {@code http-token}
+ * @param host the bind address; unless it is loopback, every request needs a login or the token in the file
+ *     {@code http-token}
  * @param port 0 for any free port
  * @param directory holds {@code http-token} and {@code access.key}; created when the first is written
  * @param hostNames the accepted Host names, in addition to localhost and IP addresses

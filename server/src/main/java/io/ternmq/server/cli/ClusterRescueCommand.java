@@ -17,7 +17,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code tern cluster rescue}. */
 @Command(
         name = "rescue",
         description = {

@@ -22,7 +22,6 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs one command and exits with its status. */
     public static void main(String[] arguments) {
         System.exit(run(arguments, Console.system()));
     }

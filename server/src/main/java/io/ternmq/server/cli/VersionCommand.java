@@ -7,7 +7,6 @@ import io.ternmq.server.Version;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code tern version}. */
 @Command(name = "version", description = "Prints the version of this program and of the Java that runs it.")
 final class VersionCommand extends LeafCommand {
 

@@ -5,7 +5,7 @@ import java.util.Deque;
 
 /** The newest lines of this process's log, which itself goes only to standard error. Thread-safe. */
 public final class RecentLog {
-    /** Static, as the logging framework's configuration is. */
+    /** Static, because the logging configuration is process-wide too. */
     public static final RecentLog OF_PROCESS = new RecentLog(256 * 1024);
 
     private static final int ENTRY_CHARS_MAX = 16 * 1024;

@@ -80,7 +80,10 @@ public final class Authorizer {
         return current(login).maySend(topic);
     }
 
-    /** Returns whether a producer may get a reply. A reply does not name its request's topic, so any right to send will do. */
+    /**
+     * Returns whether a producer may get a reply. A reply does not name its request's topic, so a send right on any
+     * topic is enough.
+     */
     public boolean mayDeliverReply(Principal login) {
         return current(login).maySendAnywhere();
     }

@@ -7,8 +7,8 @@ import io.ternmq.protocol.mqtt.TopicName;
 import java.util.List;
 
 /**
- * A user's grants on MQTT topic filters. A level of such a filter may be {@value #USER} or {@value #CLIENT_ID}. These
- * values are compared with one level and never parsed, so they cannot widen the filter. A check allocates nothing.
+ * A user's grants on MQTT topic filters. A level of such a filter may be {@value #USER} or {@value #CLIENT_ID}. The
+ * substituted values are compared literally with one level, so they cannot widen the filter. A check allocates nothing.
  * Immutable.
  */
 public final class MqttRights {
@@ -82,7 +82,7 @@ public final class MqttRights {
         return !value.isEmpty() && value.indexOf('/') < 0 && value.indexOf('+') < 0 && value.indexOf('#') < 0;
     }
 
-    /** Neither a wildcard nor a placeholder reaches a name that begins with a dollar sign. */
+    /** Neither a wildcard nor a placeholder matches a name that begins with a dollar sign. */
     private static boolean isSystem(String first) {
         return first.startsWith("$") && !first.equals(USER) && !first.equals(CLIENT_ID);
     }

@@ -199,7 +199,7 @@ public final class Principal {
         return has(right, topicRights(topic));
     }
 
-    // ---- MQTT: a grant on the broker topic or one on an MQTT topic filter will do
+    // ---- MQTT: needs a grant on either the broker topic or an MQTT topic filter
 
     /** Requires permission to publish to an MQTT topic name that maps to the given broker topic. */
     public void requirePublish(String topic, String mqttName, String clientId) {

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where users, tokens and alerts are stored: the metadata shard's log, or a database. Changes block until they are
- * durable and visible in {@link #committed}, and throw {@link io.ternmq.shard.command.RejectedException}.
+ * Stores users, tokens and alerts, in the metadata shard's log or in a database. Changes block until they are durable
+ * and visible in {@link #committed}, and throw {@link io.ternmq.shard.command.RejectedException}.
  */
 public interface SettingStore {
 

@@ -164,7 +164,10 @@ public final class Backlog {
                 retentionPercent);
     }
 
-    /** Sizes are estimated from the message at the offset. Compaction deletes only what is superseded. */
+    /**
+     * Sizes are estimated from the message at the offset. Compacted topics lose only superseded messages, so they do
+     * not count.
+     */
     private int retentionPercent(Topic topic, int queueNo, long offset, long end, long storedMs) {
         if (topic.isCompacted() || storedMs < 0 || shard.shard().queues().copy(queueNo, offset, 1, entry) == 0) {
             return 0;

@@ -88,7 +88,7 @@ public final class Consumption {
         return groups;
     }
 
-    /** Returns those of the topics in which a group other than the given ones has committed offsets. */
+    /** Returns the topics, among those given, in which a group other than the given ones has committed offsets. */
     public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
         return shard.execute(outcome -> StateCommands.readProgress(
                 progress -> {

@@ -147,7 +147,7 @@ public final class DeadLetters implements DeadLetterAdmin {
         return view(messages.get(topic.name(), id), marks(topic));
     }
 
-    /** Who receives a dead letter that is sent again. */
+    /** Selects who receives a resent dead letter. */
     private enum Action {
         RETRY,
         REDRIVE
@@ -215,7 +215,7 @@ public final class DeadLetters implements DeadLetterAdmin {
      * Stores a copy of the dead letter together with its mark.
      *
      * @return null on success, otherwise why this dead letter cannot be sent
-     * @throws RejectedException for a problem that others would have too
+     * @throws RejectedException for a failure that is not specific to this dead letter
      */
     private @Nullable RejectedException resend(Action action, String group, long offset, Edit edit) {
         redriveLock.lock();
@@ -295,7 +295,10 @@ public final class DeadLetters implements DeadLetterAdmin {
         }
     }
 
-    /** Returns the position by which the marks know a dead letter. Retention per topic may have moved it since. */
+    /**
+     * Returns the dead letter's original log position, which the redrive marks use. Per-topic retention may have moved
+     * it since.
+     */
     private long firstPosition(int queueNo, long offset, long position) {
         MessageRecord moved = offset < shard.shard().queues().movedEnd(queueNo) ? read(queueNo, offset) : null;
         return moved == null ? position : FormerPosition.first(moved);
@@ -359,7 +362,7 @@ public final class DeadLetters implements DeadLetterAdmin {
                 ids == null ? all(action, group, topic) : some(action, group, ids));
     }
 
-    /** Ends with the dead letters that exist now, because later ones may be those that this job sent. */
+    /** Covers only the dead letters that exist now, because later ones may be resent ones that failed again. */
     private Jobs.Work all(Action action, String group, Topic topic) {
         int queueNo = topic.queueNo(0);
         long end = shard.shard().queues().maxOffset(queueNo);
@@ -424,7 +427,7 @@ public final class DeadLetters implements DeadLetterAdmin {
     public Summary purge(String group) {
         Topic topic = topic(group);
         Summary before = summary(group);
-        if (topic.retention().isDeclared()) { // which must hold for the next dead letters too
+        if (topic.retention().isDeclared()) { // the retention must also apply to later dead letters
             long unused = shard.<Long>execute(
                     outcome -> Purge.of(topic.name(), shard.shard().queues(), outcome));
             return before;

@@ -25,7 +25,6 @@ public final class Definitions {
         this.allGroups = allGroups;
     }
 
-    /** Returns the application topics, sorted by name. */
     public List<TopicDefinition> topics() {
         return allTopics.ofApplications().stream()
                 .map(topic ->
@@ -33,7 +32,6 @@ public final class Definitions {
                 .toList();
     }
 
-    /** Returns the groups, sorted by name. */
     public List<GroupDefinition> groups() {
         return allGroups.configs().stream().map(Definitions::definition).toList();
     }

@@ -23,7 +23,9 @@ final class MatchingRecords implements RecordSink {
     private int found;
     private boolean full;
 
-    /** @param hasMoved whether the topic has moved messages, whose times the index lacks and which it may list twice */
+    /**
+     * @param hasMoved whether the topic has moved messages; the index lacks their store times and may list them twice
+     */
     MatchingRecords(MessageKeyQuery query, boolean hasMoved, RecordSink next) {
         this.hasMoved = hasMoved;
         this.query = query;

@@ -257,7 +257,7 @@ public final class Messages implements MessageAdmin {
                 : new TagSearch(shard.shard().queues(), shard.shard().reader(), shard.scratch()).find(topic, query);
     }
 
-    /** The key index has the time at which a message was moved, which is later than its store time. */
+    /** For a moved message, the key index has the time of the move, which is later than its store time. */
     private boolean hasMoved(String name) {
         Topic topic = shard.broker().catalog().topic(name);
         return topic != null

@@ -275,7 +275,7 @@ public final class Topics implements TopicAdmin {
                 known, outcome -> Purge.of(known, shard.shard().queues(), outcome));
     }
 
-    /** Returns what uses the disk. Requires the reader role. */
+    /** Returns the disk usage by category. Requires the reader role. */
     public StorageUse storage() {
         List<StorageUse.TopicBytes> all = new ArrayList<>();
         long timerBytes = 0;

@@ -71,7 +71,7 @@ final class Traces {
         List<Failure> failures = new ArrayList<>();
         List<MessageView> retries = copies(Names.retryTopic(group), message);
         retries.stream()
-                .filter(copy -> copy.attempts() > 0) // an operator's retry of a dead letter is no failure
+                .filter(copy -> copy.attempts() > 0) // an operator's retry of a dead letter does not count as a failure
                 .forEach(copy -> failures.add(failure(copy, false)));
         List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
         dead.forEach(copy -> failures.add(failure(copy, true)));

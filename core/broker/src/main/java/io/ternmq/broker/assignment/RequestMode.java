@@ -9,7 +9,6 @@ import io.ternmq.shard.catalog.SettingKey;
  * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
  */
 record RequestMode(boolean byLease, int sharedCount) {
-    /** The default. */
     static final RequestMode BY_OFFSET = new RequestMode(false, 0);
 
     static final String POP = "POP";

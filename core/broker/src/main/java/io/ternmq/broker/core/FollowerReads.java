@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A leader's list of the nodes that offer to serve reads by offset. Every node sends its offers to every shard, because
- * any shard answers route lookups for all of them. Thread-safe.
+ * any shard serves route lookups for all of them. Thread-safe.
  */
 public final class FollowerReads {
 
     /** A follower gets no more reads once its last offer is this old. */
     static final long CURRENT_MS = 2_000;
 
-    /** It stays in routes for longer, so that a short pause does not change them. */
+    /** A follower stays in routes for longer than it gets reads, so that a short pause does not change the routes. */
     static final long LISTED_MS = 5_000;
 
     private static final int NODES_MAX = 256;
@@ -26,21 +26,22 @@ public final class FollowerReads {
     private final Map<String, Standing> byNode = new ConcurrentSkipListMap<>();
 
     /**
-     * What a node offers to one shard.
+     * A node's offer to serve reads of one shard.
      *
      * @param node its broker address for that shard
      * @param port the port for reads of that shard
-     * @param followedShards one bit for each shard of which it has a follower's replica
-     * @param lagMin the number of unread messages in a queue from which it serves the queue's consumer
-     * @param position the log position up to which it reads; 0 if it does not
+     * @param followedShards a bit mask of the shards of which the node is a follower
+     * @param lagMin the minimum number of unread messages in a queue for the node to serve its consumer
+     * @param position the log position up to which it can read; 0 if it cannot read
      * @param servedCount the messages that it has read for consumers since its previous offer
      */
     public record Offer(
             String node, String host, int port, int followedShards, long lagMin, long position, long servedCount) {
 
         /**
-         * Returns the node's broker id in routes, on which all leaders agree. It is odd and small, so that the leader's
-         * id, 0, comes first in the hash map from which RocketMQ's client picks if an id has gone.
+         * Returns the node's broker id in routes, which is the same on all leaders. If an id disappears, RocketMQ's
+         * client falls back to the first entry of a hash map. The id is odd and small so that this entry is the
+         * leader's id, 0.
          */
         public int brokerId(int portOffset) {
             return (address(portOffset).hashCode() & 0x7FFF) << 1 | 1;
@@ -52,7 +53,7 @@ public final class FollowerReads {
         }
     }
 
-    /** @param isInSync whether the node has all that the leader had at its previous offer */
+    /** @param isInSync whether the node has reached the position that the leader had at the node's previous offer */
     private record Standing(Offer offer, boolean isInSync, long leaderPosition, long timeMs, long servedCount) {}
 
     FollowerReads(LongSupplier nowMs, LongSupplier leaderPosition) {
@@ -95,7 +96,7 @@ public final class FollowerReads {
     }
 
     /**
-     * Returns the position up to which the node reads the records for a consumer, or 0 if the leader does.
+     * Returns the position up to which the node may serve a consumer's reads, or 0 if the leader must serve them.
      *
      * @param lag the number of messages from the consumer's offset to the end of its queue
      */
@@ -104,7 +105,9 @@ public final class FollowerReads {
         return standing != null && serves(standing, lag) ? standing.offer.position : 0;
     }
 
-    /** Returns the follower for a consumer's next read, or null for the leader. A queue keeps its follower. */
+    /**
+     * Returns the follower for a consumer's next read, or null for the leader. A queue always gets the same follower.
+     */
     public @Nullable Offer choose(int queueNo, long lag) {
         if (lag == 0 || byNode.isEmpty()) {
             return null;

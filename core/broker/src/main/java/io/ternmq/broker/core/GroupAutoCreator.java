@@ -83,7 +83,6 @@ public final class GroupAutoCreator {
         }
     }
 
-    /** Counts the pending creations. */
     private static final class PendingCreations {
         private final LoopReplies loop;
         private final Completion next;

@@ -18,7 +18,6 @@ public final class ReaderPool implements Readers {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
-    /** Starts the threads. */
     public ReaderPool() {
         this(THREADS);
     }

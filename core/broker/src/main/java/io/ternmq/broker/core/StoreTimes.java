@@ -8,7 +8,6 @@ import io.ternmq.shard.Shard;
 
 /** Looks up the store timestamps of messages. Reads the log, so use it only on reader threads. */
 public final class StoreTimes {
-    /** There is no such message. */
     public static final long NONE = -1;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);

@@ -16,8 +16,9 @@ public record ConsumerGroupView(
     }
 
     /**
-     * Returns the sorted ids of the clients among which the group's queues are divided. Clients that see merged queues
-     * number them differently, which would leave queues unread, so they stand by while the group has other members.
+     * Returns the sorted ids of the clients among which the group's queues are divided. Clients of the external address
+     * see merged queues with other numbers, which would leave queues unread. They are therefore left out while the
+     * group has other members.
      */
     public static List<String> sharingIds(List<Member> members) {
         boolean allMerged =

@@ -9,7 +9,6 @@ package io.ternmq.broker.receive;
  */
 public record OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
     public enum Kind {
-        /** Messages were found. */
         FOUND,
         /** No message arrived before the timeout. */
         NOTHING,

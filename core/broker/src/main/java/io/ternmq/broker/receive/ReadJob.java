@@ -123,7 +123,6 @@ final class ReadJob {
         broker().authorizer().requireDeliver(principal, request.topic(), request.group());
     }
 
-    /** Called when the long poll is rejected. */
     void onWaitRejected(RejectedException rejection) {
         client.endWaiting();
         response.onRejected(rejection);
@@ -268,8 +267,8 @@ final class ReadJob {
     }
 
     /**
-     * Returns null if only the leader can serve this read: its filter needs the records, or the client has a rate
-     * limit of its own, which is kept per connection.
+     * Returns null if only the leader can serve this read, because its filter must inspect the records or the
+     * connection has its own rate limit.
      */
     private ResponseCollector.@Nullable Redirectable redirectable() {
         return filter == null
@@ -280,7 +279,9 @@ final class ReadJob {
                 : null;
     }
 
-    /** Leaves the reading of the records to the client's follower. Returns null if there are none that it can read. */
+    /**
+     * Locates the records, so that the client's follower can read them. Returns null if the follower has none of them.
+     */
     private @Nullable Completion locate(ReadScratch scratch) {
         ResponseCollector.Redirectable redirectable = redirectable();
         long readableTo = redirectable == null

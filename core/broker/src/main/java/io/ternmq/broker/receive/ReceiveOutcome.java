@@ -11,7 +11,6 @@ import io.ternmq.shard.lease.LeasePoll;
  */
 public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount) {
     public enum Kind {
-        /** Messages were found. */
         FOUND,
         /** No message arrived before the timeout. */
         NOTHING,

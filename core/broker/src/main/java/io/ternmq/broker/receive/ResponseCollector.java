@@ -40,7 +40,7 @@ public interface ResponseCollector<S, T> extends Callback<T> {
         /** Returns the follower that the request came through, or an empty string. */
         String follower();
 
-        /** Takes the place of collected records: the follower reads these from its replica. */
+        /** Called instead of collecting records: the follower reads the records at these locations from its replica. */
         void onLocated(long[] locations);
 
         /** Names the follower for the client's next read. Called before the result. */

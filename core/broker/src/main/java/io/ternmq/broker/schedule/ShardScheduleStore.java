@@ -36,7 +36,7 @@ public final class ShardScheduleStore implements ScheduleStore {
     private final InternalProducer producer;
     private final EpochClock clock;
 
-    /** True at first, and after a failed write, which may have taken effect nevertheless. */
+    /** True at first, and after a failed write, which may still have taken effect. */
     private boolean mayHaveChanged = true;
 
     ShardScheduleStore(Broker broker, ProduceOptions options) {

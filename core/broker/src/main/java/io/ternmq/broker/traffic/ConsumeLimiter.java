@@ -12,7 +12,6 @@ public record ConsumeLimiter(Throttle group, Throttle client) {
 
     public static final ConsumeLimiter UNLIMITED = new ConsumeLimiter(Throttle.UNLIMITED, Throttle.UNLIMITED);
 
-    /** Returns whether no limit applies. */
     public boolean isUnlimited() {
         return group == Throttle.UNLIMITED && client == Throttle.UNLIMITED;
     }

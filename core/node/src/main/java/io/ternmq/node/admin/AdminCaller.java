@@ -4,7 +4,7 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.protocol.message.HostAddress;
 
 /**
- * Who makes an admin request.
+ * The caller of an admin request.
  *
  * @param name recorded in the audit log: the user's name, or a label if the principal has none
  * @param address the port is 0 if it is unknown

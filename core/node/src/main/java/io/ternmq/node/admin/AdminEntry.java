@@ -4,7 +4,7 @@ import io.ternmq.admin.ServerAdmin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Where the admin requests of clients enter, to be authorized and audited. Thread-safe. */
+/** The entry point for clients' admin requests, which it authorizes and audits. Thread-safe. */
 public interface AdminEntry {
 
     /** Returns the caller's view of the server, for a thread that may block. */

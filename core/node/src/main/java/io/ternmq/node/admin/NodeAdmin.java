@@ -90,7 +90,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         return threads.submit(() -> request.apply(as(caller)));
     }
 
-    /** Returns the administration for the port of a shard that this node leads. */
+    /** Returns the admin service for clients on the port of a shard that this node leads. */
     public ShardPortAdmin on(LocalShard shard) {
         return new ShardPortAdmin(this, dispatcher, threads, shard);
     }

@@ -65,7 +65,7 @@ public final class BackupCatalog {
      * @return whether there are any
      * @throws IOException if the store is read-only or locked
      */
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // the resource is only held, as a lock
     public boolean markCorrupt() throws IOException {
         if (failed.isEmpty()) {
             return false;
@@ -118,7 +118,7 @@ public final class BackupCatalog {
     }
 
     /** Deletes all but the newest backups, and the files that no backup needs. Returns the deleted ids. */
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // the resource is only held, as a lock
     public List<String> prune(int keep) throws IOException {
         List<String> unused = select(store, null);
         try (Closeable lock = store.lock()) {
@@ -127,10 +127,12 @@ public final class BackupCatalog {
     }
 
     /**
-     * Needs the lock. Manifests are deleted first, so an interruption leaves only unused files.
+     * Deletes old backups; the caller must hold the lock. Manifests are deleted first, so an interruption leaves only
+     * unused files.
      *
      * @param keep 0 for all; a backup that is corrupt or lacks a file does not count
-     * @param series null for all; other backups are kept, so that a server that lost its data does not replace them
+     * @param series the series to prune, or null for all. Other series are kept, so that a server that has lost its
+     *     data does not push out the backups that still have it.
      * @throws IOException if a manifest cannot be read, since the files that it needs are then unknown
      */
     List<String> prune(int keep, @Nullable String series) throws IOException {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists everything that one backup consists of. It is written last, so a backup exists once its manifest does.
  *
- * @param series the id of the first backup of the same history of the same logs
+ * @param series the id of the first backup in this unbroken history of the logs
  * @param keyFingerprint empty if the logs hold no secrets
  * @param shards by number
  */
@@ -42,7 +42,7 @@ record BackupManifest(String id, String series, String keyFingerprint, long copi
     private static final DateTimeFormatter ID =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** The last valid entry that was copied. Its checksum vouches for the whole log before it. */
+    /** The last valid entry that was copied. Its chained checksum covers the whole log before it. */
     record Tail(long position, long checksum) {
         static final Tail NONE = new Tail(BackupAdmin.NO_ENTRY, BackupAdmin.NO_ENTRY);
     }

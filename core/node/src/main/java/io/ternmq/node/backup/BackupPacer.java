@@ -6,9 +6,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
-/** Limits a backup's rate, and ends it on request. {@link #stop} is thread-safe. */
+/** Limits a backup's rate, and aborts it on request. {@link #stop} is thread-safe. */
 public final class BackupPacer {
-    /** Time lost in a stall, such as an fsync, is made up for up to this long. */
+    /** After a stall, such as an fsync, the backup may exceed its rate to recover at most this much time. */
     private static final long BURST_MS = 250;
 
     private static final double SECOND_MS = 1_000;
@@ -29,7 +29,7 @@ public final class BackupPacer {
         stopped.countDown();
     }
 
-    /** Waits as long as the bytes take at the rate, and never longer, whatever the clock does. */
+    /** Waits for the time that the bytes take at the rate limit. A clock change cannot lengthen the wait. */
     void pass(int bytes) throws IOException {
         double costMs = bytesPerSecond == 0 ? 0 : bytes * SECOND_MS / (double) bytesPerSecond;
         double nowMs = (double) clock.time();

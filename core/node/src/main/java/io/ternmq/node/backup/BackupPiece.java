@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file of a backup: a range of a log or of a checkpoint. Its name says what it holds, so backups share it.
+ * A file of a backup: a range of a log or checkpoint. Its name identifies its content, so backups can share it.
  *
  * @param owner names the log or checkpoint
  * @param position within the log or checkpoint
@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 record BackupPiece(String owner, long position, int bytes, int checksum, boolean beginsSegment, boolean isCorrupt) {
     static final String PREFIX = "shard";
 
-    /** The usual limit. A piece ends between log entries, and a larger entry is a piece of its own. */
+    /** The target size. A piece ends at an entry boundary, and a larger entry gets its own piece. */
     static final int BYTES = 8 * 1024 * 1024;
 
     static final int BYTES_MAX = 32 * 1024 * 1024;

@@ -52,7 +52,7 @@ public interface BackupStore {
     /**
      * Excludes other writers until the result is closed or this process ends. Creates a missing directory.
      *
-     * @throws IOException if another writer is at work
+     * @throws IOException if another writer holds the lock
      */
     Closeable lock() throws IOException;
 

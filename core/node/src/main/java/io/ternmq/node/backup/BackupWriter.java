@@ -50,7 +50,7 @@ public final class BackupWriter {
      * @param keep 0 for all
      * @throws AdminException if the server rejects the caller or stays unavailable
      */
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // the resource is only held, as a lock
     public Result run(int keep) throws IOException {
         BackupStatus unused = source.backups().status(); // an engine without backups fails before any file is created
         try (Closeable lock = store.lock()) {
@@ -100,7 +100,7 @@ public final class BackupWriter {
                 List.of(images));
     }
 
-    /** Returns the newest backup that can be read, if it has as many shards. */
+    /** Returns the newest readable backup, if it has the same number of shards. */
     private @Nullable BackupManifest previous(List<String> ids, int shardCount) {
         for (String id : ids) {
             try {

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one backup from inheriting pieces that were corrupted in the store. Such a piece gets a marker file, and is
- * itself left alone until it is copied again. Needs the store's lock. Not thread-safe.
+ * Prevents a new backup from reusing pieces that were corrupted in the store. A corrupt piece gets a marker file, and
+ * stays in place until it is copied again. The caller must hold the store's lock. Not thread-safe.
  */
 final class CorruptPieces {
     static final String MARKER_SUFFIX = ".corrupt";
@@ -21,7 +21,7 @@ final class CorruptPieces {
     private static final int SAMPLE_DIVISOR = 16;
     private static final long SAMPLE_BYTES_MIN = 32L * 1024 * 1024;
 
-    /** At the lowest rate this is read well before a bucket's lock expires. */
+    /** Small enough to be read before a bucket's lock expires, even at the lowest rate limit. */
     private static final long SAMPLE_BYTES_MAX = 256L * 1024 * 1024;
 
     private final BackupStore store;
@@ -99,7 +99,7 @@ final class CorruptPieces {
      * Deletes the markers of the pieces that were copied again.
      *
      * @param stored the map given to {@link #exclude}, with the pieces written since
-     * @return warnings; a lost piece is reported once, by the first backup that does without it
+     * @return warnings; a lost piece is reported only by the first backup that no longer includes it
      */
     List<String> settle(Map<String, Long> stored) throws IOException {
         List<String> lost = new ArrayList<>();

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LogPins implements AutoCloseable {
     static final int COUNT_MAX = 8;
 
-    /** A backup that has died must not hold retention back for longer. */
+    /** An idle pin is released after this time, so that a crashed backup does not block retention. */
     static final long IDLE_MS_MAX = TimeUnit.MINUTES.toMillis(5);
 
     private static final long CHECK_MS = TimeUnit.SECONDS.toMillis(30);
@@ -67,7 +67,7 @@ final class LogPins implements AutoCloseable {
             } catch (IOException e) {
                 throw unreadable(e);
             }
-            // Otherwise a segment may be gone although the record that deletes it is not committed yet.
+            // If the log start has moved, a segment may be gone before the record that deletes it is committed.
             if (source.stats().startPosition() == start) {
                 return describe(add(log), log, timeMs);
             }

@@ -38,11 +38,11 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a backup into a data directory. A marker file exists from the first write to the last, and nothing opens a
- * directory that has it. Not thread-safe.
+ * Restores a backup into a data directory. A marker file exists until the restore is complete, and prevents the
+ * directory from being opened. Not thread-safe.
  */
 public final class Restore {
-    /** Stands for no time: the whole backup is restored. */
+    /** The time limit that restores the whole backup. */
     public static final long EVERYTHING = Long.MAX_VALUE;
 
     static final String MARKER = DataFormat.RESTORING;
@@ -51,7 +51,7 @@ public final class Restore {
     private static final String SHARDS = "shards";
     private static final String KEY = "access.key";
 
-    /** A freshly formatted volume has it. */
+    /** Ignored, because a freshly formatted volume has this directory. */
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final BackupStore store;
@@ -76,9 +76,10 @@ public final class Restore {
     }
 
     /**
-     * Selects the backup: the given one, else the oldest that covers the time, else without a time the newest.
+     * Selects the backup: the one given by id, or else the oldest that covers the time, or the newest if no time is
+     * given.
      *
-     * @param untilMs what was stored later is left out; or {@link #EVERYTHING}
+     * @param untilMs data stored after this time is left out; {@link #EVERYTHING} for no limit
      * @throws IOException if no backup fits; the message says which times can be restored
      */
     public static Restore of(BackupStore store, @Nullable String id, long untilMs) throws IOException {
@@ -121,7 +122,7 @@ public final class Restore {
      * @param data missing, empty, or left by a restore that did not finish
      * @return the corruption that was found, which the backed-up log already had
      */
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // the resource is only held, as a lock
     public List<String> into(Path data, Options options) throws IOException {
         boolean isRepeat = Files.exists(data.resolve(MARKER));
         requireEmpty(data, isRepeat ? Set.of(MARKER, SHARD, SHARDS, KEY, LOST_AND_FOUND) : Set.of(LOST_AND_FOUND));

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one shard into a backup. Pieces of the previous backup are reused only if the log still has that backup's last
- * entry: a log that was restored, or lost its end in a power cut, has the same id and other content. After a leader
- * change it pins the log again and continues. Not thread-safe.
+ * Copies one shard into a backup. The previous backup's pieces are reused only if the log still has that backup's last
+ * entry. The log id is not enough, because a log that was restored, or truncated by a power failure, keeps its id.
+ * After a leader change, the log is pinned again and the copy continues. Not thread-safe.
  */
 final class ShardBackup {
     private static final int FAILURES_MAX = 30;
@@ -73,7 +73,7 @@ final class ShardBackup {
         return copiedBytes;
     }
 
-    /** Returns whether the previous backup is of the same history of the same log. */
+    /** Returns whether the log still continues the history that the previous backup copied. */
     boolean continuesPrevious() {
         return continuesPrevious;
     }
@@ -185,8 +185,8 @@ final class ShardBackup {
     }
 
     /**
-     * Returns the bases with which this backup can restore every time since the previous one, even if retention has
-     * deleted the log that they need; none if the store has lost any of that.
+     * Returns the earlier checkpoints that let this backup restore any time since the previous backup, even if
+     * retention has deleted that part of the log. Returns none if the store has lost a file that they need.
      */
     private List<StoredBase> inheritBases(ShardImage shared, long start) {
         long from = shared.baseFor(Objects.requireNonNull(previous).timeMs()).position();
@@ -204,7 +204,8 @@ final class ShardBackup {
             throws IOException {
         Base newest = log.bases().get(log.bases().size() - 1);
         for (Base base : log.bases()) {
-            // If retention has deleted a part of what a checkpoint needs, only the whole log replays correctly.
+            // If retention has deleted part of the log that a checkpoint needs, only a replay from the start is
+            // correct.
             boolean isWhole = base.startPosition() >= first;
             if (!bases.containsKey(base.position()) && (isWhole || base.equals(newest))) {
                 bases.put(

@@ -27,13 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backup operations of a shard that this node leads. The metadata shard also runs the server's own backups, on a
- * thread that exists only meanwhile. Thread-safe.
+ * The backup operations of a shard that this node leads. The metadata shard also runs the server's own backups, each on
+ * a short-lived thread. Thread-safe.
  */
 public final class ShardBackups implements BackupAdmin, AutoCloseable {
     private static final SettingKey LAST = new SettingKey(SettingKey.BACKUP, "last");
 
-    /** When the server last wrote to its own destination. A backup to another one does not postpone the schedule. */
+    /**
+     * The key for the time of the last backup to the configured destination. Other backups do not affect the schedule.
+     */
     private static final SettingKey LAST_OWN = new SettingKey(SettingKey.BACKUP, "last-own");
 
     /** A destination that does not respond must not occupy every admin thread. */
@@ -79,7 +81,10 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         return intervalMs / ((intervalMs - 1) / CHECK_MS_MAX + 1);
     }
 
-    /** The nearest check counts. Otherwise one that is a millisecond early would delay each backup by a whole period. */
+    /**
+     * Rounds to the nearest periodic check. Otherwise a check that runs a millisecond early would delay the backup by a
+     * whole period.
+     */
     static boolean isDue(long nowMs, long dueMs, long intervalMs) {
         return dueMs - nowMs <= checkMs(intervalMs) / 2;
     }
@@ -186,7 +191,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     backup.copiedBytes(),
                     backup.bytes());
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
-            // Also if the log cannot record it: quick repeats would push out the older backups.
+            // Set even if the log cannot record the backup, because rapid repeats would prune the older backups.
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
             put(LAST_OWN, Long.toString(startMs));
         } catch (InterruptedIOException stopped) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a tunnel at a gateway. It connects to the shard's leader, whatever address it is given. */
+/** The end of a tunnel at a gateway. It connects to the shard's leader, and ignores the address that it is given. */
 final class GatewayEnd extends TunnelEnd {
 
     /** Longer than a call waits for a leader. */
@@ -149,7 +149,10 @@ final class GatewayEnd extends TunnelEnd {
         return isConnected && isOpen();
     }
 
-    /** If the request is lost, so is the link to the leader, which then closes its end. */
+    /**
+     * A disconnect request is lost only if the link to the leader fails, in which case the leader closes its end
+     * anyway.
+     */
     private final class CloseResult implements Callback<Boolean> {
 
         @Override

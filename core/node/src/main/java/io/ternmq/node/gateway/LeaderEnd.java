@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderEnd extends TunnelEnd {
 
-    /** The position of bytes whose sender does not count them. */
+    /** The position to pass if the sender does not count its bytes. */
     static final long NEXT_POSITION = Long.MIN_VALUE;
 
-    /** How many unsent bytes outlast the close, like those in a socket's buffer. Enough for a last response. */
+    /**
+     * How many unsent bytes can still be read after the close, as from a socket's buffer. Enough for a final response.
+     */
     private static final int LAST_BYTES_MAX = 8 * 1024;
 
     private @Nullable Consumer<Boolean> whenOpened;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves reads from this node's replicas. The leader decides every read and only names the records, so all its rules
- * hold. It learns of this node from regular offers. Thread-safe.
+ * Serves reads from this node's replicas. The leader still authorizes and plans every read, and returns only the
+ * records' locations. This node advertises its replicas to the leader in periodic offers. Thread-safe.
  */
 public final class ReplicaReads {
 
@@ -31,7 +31,7 @@ public final class ReplicaReads {
 
     private static final long OFFER_MS = 500;
 
-    /** How many offers say that nothing is readable after a read has failed. */
+    /** After a failed read, this many offers report the replica as unreadable. */
     private static final int OFFERS_AFTER_FAILURE = 20;
 
     private final Node node;

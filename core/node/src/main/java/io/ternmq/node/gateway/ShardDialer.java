@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** What a gateway needs of its node: tunnels to all shards, and the local replicas' records. Thread-safe. */
+/** A gateway's access to its node: tunnels to all shards, and reads from the local replicas. Thread-safe. */
 public final class ShardDialer {
 
     private final Node node;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * budget. Confined to the client's event loop.
  */
 public final class Tunnel implements Caller {
-    /** What may be held in each direction without a charge of its own. */
+    /** The bytes that each direction may hold without an additional memory charge. */
     private static final int SMALL_BYTES = 2 * 1024;
 
     private static final int CHUNK_BYTES_MAX = 64 * 1024;

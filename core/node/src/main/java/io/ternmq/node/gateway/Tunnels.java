@@ -79,7 +79,8 @@ public final class Tunnels implements AutoCloseable {
     }
 
     /**
-     * @param adapter registers the channel with an event loop, for MQTT before it returns; called on any event loop
+     * @param adapter registers the channel with an event loop; called on any event loop. MQTT's adapter must register
+     *     the channel before it returns.
      */
     public void listen(String protocol, Consumer<Channel> adapter) {
         adapters.put(protocol, adapter);
@@ -99,7 +100,10 @@ public final class Tunnels implements AutoCloseable {
         adapter.accept(end);
     }
 
-    /** Returns the id of a new MQTT tunnel. It outlasts its channel, so that the client gets the last bytes. */
+    /**
+     * Opens an MQTT tunnel and returns its id. The id stays valid after the channel closes, so that the client can read
+     * the final bytes.
+     */
     long open(Peer peer, Client opener) {
         Consumer<Channel> adapter = adapter(MQTT, "MQTT; see mqtt.enabled");
         if (peer.isCrossSite && !node.authentication().isRequired()) {
@@ -172,7 +176,7 @@ public final class Tunnels implements AutoCloseable {
         scheduleSweep();
     }
 
-    /** Leaves MQTT's tunnels to its server, which sends each client a DISCONNECT first. */
+    /** Aborts the gateways' tunnels. The MQTT server closes its own, after sending each client a DISCONNECT. */
     @Override
     public void close() {
         adapters.keySet().removeIf(protocol -> !protocol.equals(MQTT));

@@ -8,7 +8,7 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Receive} in the form that travels to a shard's leader. */
+/** A {@link Receive} in the form that is sent to a shard's leader. */
 record LeaseQuery(
         Profile profile,
         String group,

@@ -4,7 +4,7 @@ import io.ternmq.broker.member.Pollers;
 import io.ternmq.node.LocalShard;
 
 /**
- * A consumer that has no lasting connection to the shards, as the member lists show it.
+ * A consumer without a persistent connection to the shards, as shown in member lists.
  *
  * @param clientId identifies it within its group
  */

@@ -27,7 +27,7 @@ public enum Profile {
     /** The longest delay of a timed message. */
     public static final long DELAY_MS_MAX = TimerRule.DELAY_MS_MAX;
 
-    /** Who decides whether messages with one ordering key are delivered one after another. */
+    /** Selects whether the request or the group's settings decide on ordered delivery. */
     enum Order {
         REQUEST,
         GROUP
@@ -39,7 +39,7 @@ public enum Profile {
         EXACT
     }
 
-    /** Where a group without offsets starts once a partition's first message is deleted or old. */
+    /** Where a group without offsets starts if a partition's first message is old or has been deleted. */
     enum Start {
         REQUEST,
         LATEST,

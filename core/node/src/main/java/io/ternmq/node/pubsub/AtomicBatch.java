@@ -69,7 +69,7 @@ public final class AtomicBatch {
         return bytes;
     }
 
-    /** Stores a row of the server's own bookkeeping. */
+    /** Stores a row of the server's internal state. */
     public void put(String name, String value) {
         put(name, value, false);
     }
@@ -146,7 +146,7 @@ public final class AtomicBatch {
         if (keys.length == 0) {
             return append(queue, entry, Map.of())::queueOffset;
         }
-        // A move indexes only the keys that the record itself names.
+        // When a record is moved, only the keys in its own properties are indexed again.
         List<String> words = LongStream.of(keys).mapToObj(LocalReads::word).toList();
         long[] hashes =
                 words.stream().mapToLong(word -> KeyHash.of(queue, word)).toArray();

@@ -63,7 +63,8 @@ public final class GroupStarts {
                 positions.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
             }
         }
-        // Once the group has started, a shard without offsets has got the topic since, and nothing may be skipped.
+        // If the group has already started, a shard without offsets received the topic later, so nothing may be
+        // skipped.
         batch.ifNotStarted(group, topic, positions);
         batch.startGroup(group, topic, Decision::nextOffset);
     }

@@ -34,8 +34,8 @@ sealed interface HomeChange {
     record RemoveRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 
     /**
-     * Removes the rows of retained messages and tombstones that the metadata shard's pages now reflect, unless they have
-     * changed. Also sets {@link RetainedRef#PAGED_ROW}.
+     * Removes the rows of retained messages and tombstones that are now stored in the metadata shard's pages, unless
+     * they have changed. Also sets {@link RetainedRef#PAGED_ROW}.
      */
     record ForgetRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 

@@ -239,7 +239,7 @@ final class HomeLink {
             if (context.isOpen()) {
                 warnings.warn("open", "MQTT clients cannot publish to " + shard.brokerName() + " for now: " + detail);
             }
-            if (!wasLoaded) { // Subscribers get the retained messages that this node's replica knows.
+            if (!wasLoaded) { // Subscribers get the retained messages from this node's replica instead.
                 listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
             }
             state = State.FAILED;

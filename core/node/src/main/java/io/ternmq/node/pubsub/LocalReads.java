@@ -21,8 +21,8 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads small records of the metadata shard's internal topics on the event loop. These reads block on a cold disk, but
- * keep a lookup and the decision that follows it in one turn of the loop. Event loop only.
+ * Reads small records of the metadata shard's internal topics on the event loop. A read may block on the disk, but it
+ * keeps a lookup and the resulting decision in one event loop task. Event loop only.
  */
 public final class LocalReads {
     private static final int MOVED_CANDIDATES_MAX = 1_000_000;
@@ -87,7 +87,7 @@ public final class LocalReads {
         return known == null ? null : readAt(known, position, MessageRecord::body);
     }
 
-    /** Follows a move. */
+    /** Reads the record, also if it has been moved. */
     private <T> @Nullable T readAt(Topic topic, long position, Function<MessageRecord, T> field) {
         return read(topic.name(), null, field, sink -> {
             LogReader reader = shard().reader();
@@ -138,7 +138,7 @@ public final class LocalReads {
         if (known == null) {
             return positions;
         }
-        // The index lists an entry as of its last move, so old entries may come before the newest.
+        // The index orders entries by their last move, so old entries may come before the newest.
         int candidatesMax = shard().queues().movedEnd(known.queueNo(0)) > 0 ? MOVED_CANDIDATES_MAX : countMax;
         LongArrayList candidates = new LongArrayList();
         try {

@@ -55,7 +55,7 @@ public final class LogTailers<M extends TailedMessage> {
     /** The ids of the applications' topics whose creation has been handled. */
     private final Map<String, Integer> announced = new HashMap<>();
 
-    /** The first levels that are tailed for parked sessions, until the next start. */
+    /** The first topic levels that are tailed for parked sessions, until the next restart. */
     private final Set<String> kept = new HashSet<>();
 
     private Predicate<String> isAwaited = topic -> false;
@@ -193,7 +193,7 @@ public final class LogTailers<M extends TailedMessage> {
         filters.alsoInPeerShards(test);
     }
 
-    /** Begins to tail a topic if it is new and awaited. */
+    /** Starts tailing a new topic if a parked session may have subscribed to it. */
     private void announce(Topic topic) {
         int id = TopicDirectory.id(topic);
         if (MqttRecords.isForApplications(topic.name())

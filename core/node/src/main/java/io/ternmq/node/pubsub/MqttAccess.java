@@ -22,11 +22,6 @@ public final class MqttAccess {
     private final Authorizer authorizer;
     private final boolean isExposed;
 
-    /**
-     * Creates the authenticator.
-     *
-     * @param isExposed whether other machines can connect
-     */
     MqttAccess(Authentication authentication, boolean isExposed) {
         this.authorizer = authentication.authorizer();
         this.authentication = authentication;

@@ -49,7 +49,8 @@ public final class MqttRecords {
 
     /**
      * Returns the subscription to those messages of a topic that match a valid MQTT topic filter. Not every node knows
-     * the {@link TopicMapping}, so it also selects messages that only claim a matching name. The receiver must check.
+     * the {@link TopicMapping}, so the subscription trusts the name property of a message. The receiver must verify
+     * that name.
      */
     public static TopicSubscription subscription(String topic, String filter) {
         TopicFilter parsed = TopicFilter.of(filter);

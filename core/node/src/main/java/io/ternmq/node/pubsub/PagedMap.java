@@ -49,7 +49,7 @@ public final class PagedMap {
     private final String name;
     private final RateLimitedLog warnings;
 
-    /** By the lowest key that belongs into the page. */
+    /** The pages, by their lowest possible key. */
     private final NavigableMap<String, Leaf> directory = new TreeMap<>();
 
     private long count;
@@ -271,7 +271,9 @@ public final class PagedMap {
         return 2 * Integer.BYTES + key.length() + value.length();
     }
 
-    /** Returns the shortest prefix of the higher key that follows the lower one and splits no surrogate pair. */
+    /**
+     * Returns the shortest prefix of the higher key that sorts after the lower key and does not split a surrogate pair.
+     */
     private static String separator(String lower, String higher) {
         int common = 0;
         while (common < lower.length() && lower.charAt(common) == higher.charAt(common)) {

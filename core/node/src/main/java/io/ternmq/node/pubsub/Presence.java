@@ -34,7 +34,7 @@ public final class Presence {
         return new ProducerListing(address, disconnect);
     }
 
-    /** One connection's place in the list of producers. */
+    /** One connection's entry in the list of producers. */
     public final class ProducerListing implements Connection {
         private final HostAddress address;
         private final Runnable disconnect;

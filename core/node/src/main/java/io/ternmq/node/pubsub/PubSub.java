@@ -68,7 +68,7 @@ public final class PubSub implements AutoCloseable {
         return StateStore.hasRows(metadata.broker().catalog());
     }
 
-    /** Creates the only tailer of this adapter. */
+    /** Creates this adapter's tailer. Call only once. */
     public <M extends TailedMessage> LogTailers<M> tail(TailedMessage.Decoder<M> decoder, TailListener<M> listener) {
         return new LogTailers<>(context, state, mapping.commonTopics(), groupStarts, links, decoder, listener);
     }

@@ -207,7 +207,7 @@ final class QueueReads<M extends TailedMessage> {
         long end = first >= bound || !unresolved.isEmpty() ? 0 : Math.min(bound, first + ROUND_BYTES);
         runs.removeIf(run -> run.firstPosition >= end && keep(run));
         if (end == 0 && first != Long.MAX_VALUE && !isPollScheduled) {
-            // The watch has not reported that commit yet, and its signal may have been consumed by the drain above.
+            // The watch has not reported this commit yet, and the drain above may have consumed its signal.
             isPollScheduled = true;
             context.later(BUSY_RETRY_MS, () -> {
                 isPollScheduled = false;
@@ -378,7 +378,8 @@ final class QueueReads<M extends TailedMessage> {
                                 request(run.topic.name(), run.queueId, run.nextOffset, count, ROUND_BYTES),
                                 this);
             } else if (runs.stream().anyMatch(run -> topics.get(run.queueNo) != run.topic)) {
-                abort(); // The messages of a deleted topic must not be taken for those of its successor.
+                // The messages of a deleted topic must not be mistaken for those of a new topic with the same name.
+                abort();
             } else {
                 List<M> messages = chunk.messages();
                 if (messages.isEmpty()) {
@@ -407,7 +408,7 @@ final class QueueReads<M extends TailedMessage> {
             };
         }
 
-        /** Follows only a read that found nothing or failed, and a failure aborts the round. */
+        /** Called only after a read that found nothing or failed. A failure aborts the whole round. */
         @Override
         public void discard() {}
 

@@ -55,7 +55,10 @@ final class SubscriptionCounts implements TopicSelection {
         version.incrementAndGet();
     }
 
-    /** Makes the selection for other shards larger. That is harmless, because they are read from a position. */
+    /**
+     * Adds to the topics that are read from other shards. Extra topics are harmless, because those shards are read by
+     * log position.
+     */
     void alsoInPeerShards(Predicate<String> test) {
         inPeerShards = test;
         version.incrementAndGet();

@@ -33,7 +33,7 @@ final class TailChunk<M extends TailedMessage> {
     /** The current positions of moved messages, by location. */
     private final Map<Long, Long> movedTo = new HashMap<>();
 
-    /** A list until a message does not fit, and from then on a heap. */
+    /** A list until the first message does not fit; after that, a priority queue. */
     private Collection<M> held = new ArrayList<>();
 
     private @Nullable Queue<M> lastFirst;
@@ -49,7 +49,7 @@ final class TailChunk<M extends TailedMessage> {
         add(record, record.position());
     }
 
-    /** @param origin the position for the message's location, which sessions store and later moves must not outdate */
+    /** @param origin the position where the message was first stored, which sessions refer to even after a move */
     void add(MessageRecord record, long origin) {
         if (record.position() >= cutPosition) {
             return;

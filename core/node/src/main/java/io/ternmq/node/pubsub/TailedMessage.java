@@ -9,7 +9,6 @@ public interface TailedMessage {
 
     long queueOffset();
 
-    /** Returns the estimated heap size. */
     int heldBytes();
 
     /** Copies a record, which may be reused afterwards. Called on any thread. */

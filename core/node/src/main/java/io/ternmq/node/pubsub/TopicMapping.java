@@ -41,7 +41,7 @@ public final class TopicMapping {
     private final boolean createsTopics;
     private volatile boolean hasWarned;
 
-    /** All rules that were ever configured, with the time until which they applied. */
+    /** A configured or former rule, with the time until which it applied. */
     private final Map<MappingRule, Long> endsMs = new LinkedHashMap<>();
 
     private final Set<String> commonTopics = new HashSet<>(Set.of(Names.DEVICES_TOPIC));
@@ -133,7 +133,7 @@ public final class TopicMapping {
     public @Nullable String onlyTopic(TopicFilter filter) {
         String own = filter.brokerTopic();
         for (MappingRule rule : config.rules()) {
-            // A rule that keeps a first level in its own topic takes it out of shared filters that begin with a
+            // A rule that keeps a first level in its own topic also excludes it from shared filters that begin with a
             // wildcard.
             boolean isExempt = own == null && rule.topic().equals(rule.filter().brokerTopic());
             if (!isExempt && rule.filter().overlaps(filter)) {
@@ -143,15 +143,18 @@ public final class TopicMapping {
         return own != null && own.length() > TopicConfig.NAME_CHARS_MAX ? Names.DEVICES_TOPIC : own;
     }
 
-    /** Returns the topic that a shared subscription consumes: that of its first level if a new rule has split it. */
+    /**
+     * Returns the topic that a shared subscription consumes. If a new rule has split the filter over several topics,
+     * returns the topic of its first level.
+     */
     public String sharedTopic(TopicFilter filter) {
         String only = onlyTopic(filter);
         return only == null ? Objects.requireNonNullElse(filter.brokerTopic(), Names.DEVICES_TOPIC) : only;
     }
 
     /**
-     * Returns a record's MQTT topic name. Any sender can set the name property, so it counts only if the record's topic
-     * is a place for that name.
+     * Returns a record's MQTT topic name. Any sender can set the name property, so it is trusted only if that name maps
+     * to the record's topic.
      *
      * @param topic the record's {@link MqttRecords#originalTopic}
      * @param claimed the value of {@link MqttRecords#NAME_PROPERTY}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of {@link TopicMapping}.
  *
  * @param rules the first rule that applies decides
- * @param topicsMax the number of topics from which MQTT creates none for new first levels
+ * @param topicsMax once this many topics exist, MQTT creates none for new first levels
  */
 public record TopicRules(List<MappingRule> rules, int topicsMax) {
     public static final TopicRules DEFAULT = new TopicRules(List.of(), 5_000);

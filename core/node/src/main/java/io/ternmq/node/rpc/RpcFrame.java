@@ -28,7 +28,7 @@ sealed interface RpcFrame {
     record Call(long id, String type, byte[] request, String clientId, ForwardedLogin login, HostAddress address)
             implements RpcFrame {}
 
-    /** The caller has gone: the leader abandons the call, or releases its result. */
+    /** The caller has cancelled or disconnected: the leader abandons the call, or releases its result. */
     record Cancel(long id) implements RpcFrame {}
 
     /** The caller's callback has run. */

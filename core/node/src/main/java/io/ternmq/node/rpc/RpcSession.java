@@ -147,7 +147,7 @@ final class RpcSession implements FrameStream.Listener {
         List.copyOf(calls.values()).forEach(ForwardedCall::abandon);
     }
 
-    /** A call from its arrival until its result is confirmed. It stands in for the remote caller. */
+    /** A call from its arrival until its result is confirmed. It acts as the local proxy of the remote caller. */
     private final class ForwardedCall<R> implements Caller, Callback<R> {
         private final long callId;
         private final String clientId;

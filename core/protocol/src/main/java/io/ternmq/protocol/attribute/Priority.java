@@ -43,7 +43,7 @@ public final class Priority {
         return (int) Math.min(value, queues - 1);
     }
 
-    /** Returns the error message for a send that names another partition than the one that its priority selects. */
+    /** Returns the error message for a send whose partition differs from the one that its priority selects. */
     public static String partitionMismatch(int named, int selected) {
         return "partition: " + named + " (expected: none or " + selected
                 + ", as the priority selects the partition in a priority topic)";

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's own retention, declared by its attributes. A message is deleted as soon as either limit says so.
+ * A topic's own retention, declared by its attributes. A message is deleted as soon as it exceeds either limit.
  *
  * @param timeMs how long messages are kept; {@link #DEFAULT} or {@link #UNLIMITED}, or 1,000 or more
  * @param untilConsumed whether a message is deleted once every group of the topic has consumed it
@@ -25,7 +25,7 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     public static final String FOREVER = "forever";
     public static final String CONSUMED = "consumed";
 
-    /** Stands for the retention time of the server or database. */
+    /** Selects the default retention time of the server or database. */
     public static final long DEFAULT = -1;
 
     public static final long UNLIMITED = Long.MAX_VALUE;
@@ -64,8 +64,8 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     }
 
     /**
-     * Returns the attributes that an import gives an existing topic. If the imported ones name no retention, as in
-     * exports of earlier versions, the topic keeps its own, because the server's might delete its messages.
+     * Returns the attributes that an import gives an existing topic. If the import has no retention setting, as in
+     * exports of older versions, the topic keeps its own, because the server's default might delete its messages.
      */
     public static Map<String, String> keptOnImport(Map<String, String> existing, Map<String, String> imported) {
         if (imported.containsKey(TIME) || imported.containsKey(SIZE)) {

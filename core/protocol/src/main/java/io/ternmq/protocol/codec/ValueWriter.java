@@ -29,7 +29,7 @@ final class ValueWriter {
     private final List<Large> large = new ArrayList<>();
     private int length;
 
-    /** An array that belongs at this index of the buffer, and is copied only once, into the result. */
+    /** A large array to insert at this index of the buffer. It is copied only once, directly into the result. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Large(int index, byte[] content) {}
 
@@ -108,7 +108,7 @@ final class ValueWriter {
                 write(shape.get(value, i), depth);
             }
         } else if (value instanceof Collection<?> elements) {
-            writeComposite(elements.toArray(), depth); // a snapshot, so that the count is right
+            writeComposite(elements.toArray(), depth); // a snapshot, so that the count matches the elements
         } else if (value.getClass().isArray()) {
             int count = Array.getLength(value);
             tag(RecordCodec.LIST);

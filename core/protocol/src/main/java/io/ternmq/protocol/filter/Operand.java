@@ -13,7 +13,6 @@ sealed interface Operand {
         }
     }
 
-    /** A string literal. */
     record Text(String value) implements Operand {
         @Override
         public String description() {
@@ -21,7 +20,6 @@ sealed interface Operand {
         }
     }
 
-    /** An integer literal. */
     record IntegerLiteral(long value) implements Operand {
         @Override
         public String description() {

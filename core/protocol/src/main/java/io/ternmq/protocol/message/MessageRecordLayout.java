@@ -71,17 +71,14 @@ public final class MessageRecordLayout {
         return (sysFlag & SysFlag.STORE_HOST_IPV6) == 0 ? HOST_BYTES_IPV4 : HOST_BYTES_IPV6;
     }
 
-    /** Returns the offset of the store timestamp within a record with these flags. */
     public static int storeTimestamp(int sysFlag) {
         return BORN_HOST + bornHostBytes(sysFlag);
     }
 
-    /** Returns the offset of the store host within a record with these flags. */
     public static int storeHost(int sysFlag) {
         return storeTimestamp(sysFlag) + Long.BYTES;
     }
 
-    /** Returns the offset of the redelivery count within a record with these flags. */
     public static int reconsumeTimes(int sysFlag) {
         return storeHost(sysFlag) + storeHostBytes(sysFlag);
     }

@@ -83,7 +83,7 @@ public final class PropertyNames {
     /** In a database: the only group that receives the message, which is a retried dead letter. */
     public static final String RETRY_GROUP = "TERN_RETRY_GROUP";
 
-    /** In a database: how often a dead letter had been delivered again. */
+    /** In a database: the number of redeliveries before the message became a dead letter. */
     public static final String DEAD_LETTER_RETRIES = "TERN_DLQ_RETRIES";
 
     /** Separates the keys in {@link #KEYS}. */

@@ -100,7 +100,10 @@ public record EventLoops(
                 .forEach(polled -> polled.awaitUninterruptibly(CLOSE_MS_MAX));
     }
 
-    /** The timer is set on the loop, because one that arrives from another thread already due runs without a poll. */
+    /**
+     * Schedules the timer from the loop itself. A timer from another thread may already be due, and would run without a
+     * poll.
+     */
     private static Future<Boolean> afterNextPoll(EventLoop loop) {
         Promise<Boolean> polled = loop.newPromise();
         loop.execute(() -> {

@@ -1,4 +1,4 @@
-/** What the listeners of a server share, whichever protocol they speak. */
+/** Networking code shared by all protocols of a server. */
 @NullMarked
 package io.ternmq.protocol.net;
 

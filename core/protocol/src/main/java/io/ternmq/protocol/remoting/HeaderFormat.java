@@ -3,7 +3,6 @@ package io.ternmq.protocol.remoting;
 /** The serialisation format of a frame's header. */
 public enum HeaderFormat {
     JSON(0),
-    /** RocketMQ's own binary form. */
     BINARY(1);
 
     private final int code;

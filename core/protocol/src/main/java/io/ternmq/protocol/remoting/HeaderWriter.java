@@ -11,7 +11,6 @@ sealed interface HeaderWriter permits JsonHeaderWriter, BinaryHeaderWriter {
 
     void field(HeaderBuffer out, String name, String value);
 
-    /** The value is UTF-8 in a buffer. */
     void field(HeaderBuffer out, String name, DirectBuffer value, int index, int length);
 
     void end(HeaderBuffer out);

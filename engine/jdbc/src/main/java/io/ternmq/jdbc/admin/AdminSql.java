@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs statements for a caller that may block. Each is a unit of work of its own, so that a long scan never holds a
- * connection of the application's pool for more than one statement. Thread-safe.
+ * Runs statements for a caller that may block. Each statement borrows a connection separately, so that a long scan does
+ * not hold one from the application's pool. Thread-safe.
  */
 final class AdminSql {
     private static final String OPERATION = "an admin request";

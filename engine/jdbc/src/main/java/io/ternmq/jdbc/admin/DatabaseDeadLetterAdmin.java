@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letters of a queue in a database. A retry is a redrive whose copy names the group, so that every other
- * group skips it like a message that its filter rejects.
+ * The dead letters of a queue in a database. A retry is a redrive whose copy is marked with the group. All other groups
+ * skip that copy, as if their filter had rejected it.
  */
 final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
     private static final String MARKS =
@@ -127,7 +127,7 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
                 .toList();
     }
 
-    /** Returns the offset ids of the entries that are resolved, and of others between them. */
+    /** Returns the offset ids of all redriven or retried dead letters in the range that the entries cover. */
     private Set<String> resolved(List<LogEntry> entries) {
         Set<String> ids = new HashSet<>();
         entries.stream()
@@ -238,7 +238,10 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
         public final void end() {}
     }
 
-    /** Stops at the end offset of the job's start, because later dead letters may be its own, which failed again. */
+    /**
+     * Stops at the end offset from when the job started, because later dead letters may be redriven ones that failed
+     * again.
+     */
     private final class AllLeft extends Steps {
         private final LogRange range;
         private final @Nullable String only;

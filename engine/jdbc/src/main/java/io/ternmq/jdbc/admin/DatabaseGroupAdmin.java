@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 final class DatabaseGroupAdmin implements GroupAdmin {
     private static final int RETRIES_MAX = 1_000_000;
 
-    /** The stored attributes that the admin interface has components for. */
+    /** The stored attributes that the admin interface exposes as separate fields. */
     private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
 
     private final AdminContext context;

@@ -8,7 +8,10 @@ import io.ternmq.admin.Page;
 import java.util.Comparator;
 import java.util.List;
 
-/** The consumers of a queue in a database, which knows their names but cannot reach them. Producers do not register. */
+/**
+ * The consumers of a queue in a database. Only their names are known, and they cannot be contacted. Producers do not
+ * register.
+ */
 final class DatabaseMemberAdmin implements MemberAdmin {
     private final AdminContext context;
 

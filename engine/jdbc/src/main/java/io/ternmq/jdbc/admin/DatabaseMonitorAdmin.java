@@ -228,7 +228,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 lag.waitingMs());
     }
 
-    /** The database's disk is not visible from here. A database that is down counts as damage. */
+    /** The database's disk usage is not available. A database that is down is reported under the corruption metric. */
     @Override
     public Reading reading(Set<AlertMetric> metrics) {
         Health health = health();

@@ -66,7 +66,7 @@ final class DatabaseTrace {
         String retries = JdbcNames.RETRY_PREFIX + group;
         String deadLetters = JdbcNames.DEAD_LETTER_PREFIX + group;
         List<Failure> failures = new ArrayList<>();
-        LogEntry latest = message; // the copy that decides where the message stands
+        LogEntry latest = message; // the latest copy determines the message's state
         for (LogEntry copy : copies.stream().sorted(LogEntry.OLDEST_FIRST).toList()) {
             boolean isDead = copy.range().topic().equals(deadLetters);
             boolean isFailure = isDead || copy.range().topic().equals(retries);

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** The prepared messages of a queue in a database. Sends that join a database transaction are not among them. */
 final class DatabaseTransactionAdmin implements TransactionAdmin {
-    /** The next check of a message is due within this time or never, so the index spares the delayed messages. */
+    /**
+     * A message's next check is either due within this time or never. This bound lets the index scan skip most delayed
+     * messages.
+     */
     private static final long CHECK_MS_MAX = 60_000;
 
     private static final String PENDING =

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where groups stand, from their last checkpoints, which are about a second old. Thread-safe. */
+/** Reads the groups' progress from their last checkpoints, which are about a second old. Thread-safe. */
 final class GroupProgress {
     private final AdminSql sql;
     private final AdminParts parts;

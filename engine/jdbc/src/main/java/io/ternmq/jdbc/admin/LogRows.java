@@ -24,7 +24,7 @@ final class LogRows {
 
     private final AdminSql sql;
 
-    /** The place of one message. */
+    /** The position of one message. */
     record Location(LogRange range, long offset) {
         private List<Long> key() {
             return List.of((long) range.id(), offset);
@@ -47,7 +47,7 @@ final class LogRows {
         this.sql = sql;
     }
 
-    /** @param text sought in each body, by the database; null for none */
+    /** @param text a substring that the database searches for in each body; null for none */
     List<LogEntry> entries(Window window, boolean newestFirst, int countMax, @Nullable String text) {
         List<Object> values = new ArrayList<>();
         if (text != null) {
@@ -164,7 +164,7 @@ final class LogRows {
         }
     }
 
-    /** Reads one expression of each message, which is the third column. */
+    /** Evaluates an SQL expression for each message. The reader finds it in the third column. */
     private <T> Map<Location, T> read(Collection<Location> locations, String column, Statements.RowReader<T> reader) {
         Map<List<Long>, T> byKey = new HashMap<>();
         locations.stream()

@@ -180,7 +180,7 @@ final class LogScan {
     }
 
     /**
-     * Queues the source if it has another message. Returns false if a limit prevents finding out.
+     * Enqueues the source if it has another message. Returns false if a scan limit is reached before that is known.
      *
      * @param isFirst whether to ignore the limits on bytes, so that every page makes progress
      */

@@ -30,7 +30,7 @@ final class LogSearch {
     private static final int WINDOW_MAX = 20_000;
     private static final int CANDIDATES_PER_STATEMENT = 128;
 
-    /** The most rows that one search transfers, of which Java's exact comparison may reject many. */
+    /** The maximum number of rows that one search fetches. The exact comparison in Java may reject many of them. */
     private static final int CANDIDATES_MAX = 50_000;
 
     private static final Pattern OFFSET_ID = Pattern.compile("(.+)/" + JdbcTopics.BROKER + "/(\\d{1,4})/(\\d{1,18})");
@@ -44,7 +44,7 @@ final class LogSearch {
      * What to look for.
      *
      * @param condition selects the candidates in SQL
-     * @param matches decides about a candidate
+     * @param matches the exact test for a candidate
      */
     record Sought(String condition, List<String> values, Predicate<LogEntry> matches) {
         static Sought id(String id) {
@@ -81,7 +81,7 @@ final class LogSearch {
         this.rows = rows;
     }
 
-    /** Searches until a round over all partitions has found enough. Returns at most {@code countMax} messages. */
+    /** Searches all partitions in rounds until enough messages are found. Returns at most {@code countMax} messages. */
     Found find(List<LogRange> ranges, Sought sought, int countMax, Predicate<List<LogEntry>> isEnough) {
         Map<LogRange, Long> ends = new LinkedHashMap<>();
         ranges.stream().filter(range -> range.count() > 0).forEach(range -> ends.put(range, range.end()));

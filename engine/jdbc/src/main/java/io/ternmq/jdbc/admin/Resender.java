@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Sends stored messages again, without what their earlier deliveries added. Thread-safe. */
+/** Resends stored messages, without the properties that earlier deliveries added. Thread-safe. */
 final class Resender {
     /** The pseudo group id under which {@code tern_once} records the dead letters that were redriven or retried. */
     static final int RESOLVED_GROUP = 0;

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Derives rates, which no process stores. Send rates come from the store times of messages, so every process sees the
- * same. Delivery rates compare a group's checkpoints with those that this process read before. Thread-safe.
+ * Computes rates, which are not stored. Send rates come from the messages' store times, so all processes report the
+ * same value. Delivery rates compare a group's checkpoints with earlier samples in this process. Thread-safe.
  */
 final class TrafficRates {
     static final Duration MINUTE = Duration.ofMinutes(1);
     static final Duration HOUR = Duration.ofHours(1);
 
-    /** The start of a window is searched again when it is older than this share of the window. */
+    /** A window's start offset is looked up again once the cached value is older than the window divided by this. */
     private static final int REUSE_DIVISOR = 20;
 
     private static final long SAMPLE_EVERY_MS = 30_000;
@@ -28,7 +28,7 @@ final class TrafficRates {
     /** The start of each window, by partition id. */
     private final Map<Duration, Map<Integer, Sample>> starts = new HashMap<>();
 
-    /** By group, partition id and the owner's epoch, so that a reset does not count as deliveries. */
+    /** Keyed by group, partition id and the owner's epoch, so that an offset reset does not count as deliveries. */
     private final Map<List<Object>, Samples> delivered = new HashMap<>();
 
     private long prunedMs;
@@ -81,7 +81,8 @@ final class TrafficRates {
                 .flatMap(GroupProgress.TopicLag::claims)
                 .mapToDouble(claim -> {
                     Sample now = new Sample(nowMs, claim.progress().next());
-                    long epoch = claim.owner() == null ? -1 : claim.epoch(); // a commit by offset changes it too
+                    // committing by offset also changes the epoch
+                    long epoch = claim.owner() == null ? -1 : claim.epoch();
                     Sample older = delivered.merge(
                                     List.of(claim.group(), claim.part(), epoch),
                                     new Samples(now, now),

@@ -29,7 +29,10 @@ final class WaitingRows {
     private static final String TABLES =
             " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
 
-    /** A joined send is due when it is inserted, which may be after this process's estimate of the database's time. */
+    /**
+     * A send in the application's transaction is due at its insert time, which may be later than this process's
+     * estimate of the database time.
+     */
     private static final String DELAYED = "w.half IS NULL AND w.due > (SELECT $now)";
 
     private final AdminContext context;

@@ -20,14 +20,14 @@ final class AdaptivePoll {
     private final Session.Work<Outcome> work;
     private long pauseMs = FIRST_PAUSE_MS;
 
-    /** Identifies the timer that may start the next run; earlier ones do nothing. */
+    /** Identifies the timer that may start the next run; older timers do nothing. */
     private long generation;
 
     private boolean isRunning;
     private boolean isWoken;
     private boolean isFailing;
 
-    /** What a run has found. */
+    /** The result of one run. */
     enum Outcome {
         PROGRESS,
         WAITING,
@@ -43,7 +43,7 @@ final class AdaptivePoll {
         this.work = work;
     }
 
-    /** Has a run begin soon, and after this call. */
+    /** Schedules a run that starts soon after this call. */
     synchronized void wake() {
         pauseMs = FIRST_PAUSE_MS;
         if (!isWoken && !isRunning && !isFailing) {

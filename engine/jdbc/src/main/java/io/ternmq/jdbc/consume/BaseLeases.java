@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The leases of a group's base. While this process owns a message's partition they are settled in memory, under the
- * lock of the {@link GroupTopic}, and otherwise through the database. Thread-safe.
+ * The leases of a group's members outside any canary lane (the base). While this process owns a message's partition,
+ * the lease is settled in memory, under the {@link GroupTopic}'s lock; otherwise it is settled through the database.
+ * Thread-safe.
  */
 final class BaseLeases implements MemberLeases {
 

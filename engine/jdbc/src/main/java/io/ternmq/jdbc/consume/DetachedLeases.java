@@ -66,7 +66,7 @@ public final class DetachedLeases {
         return engine.topics();
     }
 
-    /** Replaces a lease that a member has just received. The member cannot settle it any more. */
+    /** Converts a lease that a member has just received into a detached lease. The member can no longer settle it. */
     public Id detach(LeasedMessage lease) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         GroupTopic from = handle.from();
@@ -92,7 +92,7 @@ public final class DetachedLeases {
     /** Returns the lease that replaces the given one. */
     public CompletableFuture<Id> extend(Id lease, Duration invisible) {
         long dueMs = Math.max(lease.takenMs + 1, engine.clock().nowMs() + invisible.toMillis());
-        // An outcome that equals the lease's expiry would leave the old lease valid.
+        // The new expiry must differ from the old one, or the old lease would stay valid.
         return settle(lease, dueMs == lease.dueMs ? dueMs + 1 : dueMs);
     }
 

@@ -80,8 +80,8 @@ final class GroupTopic {
     /**
      * A pending receive.
      *
-     * @param number counts the receives
-     * @param byPriority whether it takes the highest partitions first, instead of all in turn
+     * @param number the receive's sequence number
+     * @param byPriority whether it reads the highest partitions first, instead of round-robin
      */
     private record PendingReceive(
             long number,
@@ -292,7 +292,9 @@ final class GroupTopic {
         return receive.result();
     }
 
-    /** Spreads the receives that are served by priority evenly among all, by the group's priority factor. */
+    /**
+     * Returns whether this receive is served by priority. The group's priority factor sets the share of such receives.
+     */
     private boolean isPriorityTurn() {
         JdbcTopic known = context.topics().cached(topic);
         if (known == null || !known.isPrioritized()) {
@@ -451,7 +453,10 @@ final class GroupTopic {
         }
     }
 
-    /** Advances the windows if a lane is open, and returns those of the partitions that this process delivers from. */
+    /**
+     * If a lane is open, advances the in-flight windows. Returns the windows of the partitions that this process
+     * delivers from.
+     */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
         for (OwnedPartition each : owned.values()) {

@@ -172,7 +172,10 @@ public final class JdbcConsumers implements AutoCloseable {
         return partitionAssignor.subscriptions();
     }
 
-    /** Describes where processes are idle for lack of partitions, on the thread that holds the connection. */
+    /**
+     * Describes the groups that have idle processes because a topic has too few partitions. Call on the thread that
+     * holds the connection.
+     */
     public List<String> surplusProcesses(Connection connection) throws SQLException {
         return processes.surplus(connection);
     }

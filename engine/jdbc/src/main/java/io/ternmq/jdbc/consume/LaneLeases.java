@@ -40,7 +40,7 @@ final class LaneLeases implements MemberLeases {
      */
     record LaneLease(LaneLeases from, Offer offer, long lease) {}
 
-    /** @param looked completes when the offers have been read once, so that a receive that does not wait gets them */
+    /** @param looked completes after the first read of the offers, so that even a receive without a wait sees them */
     private record Pending(
             GroupMember.LeaseRequest request,
             Predicate<MessageRow> wanted,

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Routes the messages of the partitions that this process owns to the base or to the lanes of their group. A message
- * stays in its partition's window while a lane handles it, which keeps the order across lanes. It runs no statement
- * while no lane is open and no message has a lane. Thread-safe.
+ * Routes each message of this process's partitions to a canary lane of the group, or to the base (the members without a
+ * lane). A message stays in its partition's in-flight window while a lane handles it, which preserves order across
+ * lanes. No SQL runs unless a lane is open or a message has a lane. Thread-safe.
  */
 final class LaneRouter {
 

@@ -11,12 +11,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One pass that reconciles the windows of partitions with their stored offers. It derives everything from those two, so
- * a pass whose writes fail, or a new owner, needs no recovery. Pure state; the caller supplies the locking.
+ * One pass that reconciles the partitions' in-flight windows with their stored offers. It keeps no other state, so no
+ * recovery is needed after a failed write or an owner change. Not thread-safe; the caller holds the lock.
  */
 final class LaneRouting {
 
-    /** The number of a partition's messages that may wait for lanes. Later ones go to the base, so it never stalls. */
+    /**
+     * The maximum number of messages per partition that wait for lanes. Further ones go to the base, so that it never
+     * stalls.
+     */
     static final int ROUTED_MAX = PartitionCursor.UNACKED_MAX / 2;
 
     /** Beyond this, the bodies of a partition's messages that wait for the base are evicted. */
@@ -25,14 +28,14 @@ final class LaneRouting {
     /** The offers to insert. */
     final List<Offer> added = new ArrayList<>();
 
-    /** The offers to delete: acknowledged or obsolete ones, and those that a closed lane leaves to the base. */
+    /** The offers to delete: those that are acknowledged or obsolete, or whose lane has closed. */
     final List<Offer> removed = new ArrayList<>();
 
     private final Map<String, Boolean> open;
     private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
     private final long nowMs;
 
-    /** @param open whether each open lane is consumed in order */
+    /** @param open for each open lane, whether it is consumed in order */
     LaneRouting(Map<String, Boolean> open, List<Offer> offers, long nowMs) {
         this.open = open;
         this.nowMs = nowMs;
@@ -40,7 +43,9 @@ final class LaneRouting {
                 stored.computeIfAbsent(offer.part(), part -> new HashMap<>()).put(offer.pos(), offer));
     }
 
-    /** @param window the cursor's window from before the open lanes were read, so that no later lane is missed */
+    /**
+     * @param window the cursor's window, taken before the open lanes were read, so that no newly opened lane is missed
+     */
     void route(PartitionCursor cursor, List<UnackedMessage> window) {
         Map<Long, Offer> offers = stored.getOrDefault(cursor.part(), new HashMap<>());
         Set<String> earlierGroups = new HashSet<>();
@@ -80,7 +85,7 @@ final class LaneRouting {
     }
 
     private void follow(UnackedMessage message, Offer offer) {
-        if (message.lease != 0) { // a previous owner offered it late, and the base has it already
+        if (message.lease != 0) { // a previous owner offered the message after the base had already received it
             removed.add(offer);
             return;
         }

@@ -72,8 +72,9 @@ final class LateAcks {
     }
 
     /**
-     * Stores the outcome of a detached lease, unless the lease was settled or replaced before. An outcome that ended
-     * before the delivery belongs to an earlier lease, and one that equals the lease's expiry has created this lease.
+     * Stores the outcome of a detached lease, unless the lease was already settled or replaced. Two kinds of stored
+     * outcome do not count: one from before the delivery, which belongs to an earlier lease, and one equal to the
+     * lease's expiry, which is the extension that created this lease.
      */
     boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, long untilMs) throws SQLException {
         String insert = dialect.insertIgnore("INSERT INTO tern_answered (grp, part, pos, until, attempt)"

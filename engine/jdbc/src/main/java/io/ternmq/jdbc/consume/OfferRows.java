@@ -98,7 +98,7 @@ final class OfferRows {
         }
     }
 
-    /** Returns the visible offers to a lane that come first. */
+    /** Returns a lane's first visible offers. */
     List<Offer> visible(Connection connection, int group, JdbcTopic topic, String lane, int countMax)
             throws SQLException {
         // higher partitions were created later, and so have higher ids

@@ -25,7 +25,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
     final PartitionCursor partitionCursor;
     boolean isRevoked;
 
-    /** The number of receives when the running fetch began, and when the last completed one did. */
+    /** The receive count at the start of the running fetch, and at the start of the last completed fetch. */
     long fetchingAfter;
 
     long fetchedAfter;
@@ -77,7 +77,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
         return isRevoked || isEnough || !isAllowed ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
-    /** Returns whether messages may be unread that were stored before a receive began. */
+    /** Returns whether messages that were stored before a receive began may not have been fetched yet. */
     boolean isBehind(long receive) {
         return fetchedAfter < receive && fetchOffset() >= 0;
     }

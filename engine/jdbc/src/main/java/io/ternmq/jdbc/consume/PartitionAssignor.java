@@ -94,7 +94,6 @@ public final class PartitionAssignor {
         this.context = contextFactory.apply(this::requestCheckpoint);
     }
 
-    /** Starts the periodic heartbeat and checkpoint. */
     void start() {
         context.time().later(heartbeatInterval, this::heartbeatLoop);
         context.time().later(pace.pause(), this::checkpointLoop);
@@ -496,7 +495,6 @@ public final class PartitionAssignor {
                 .thenAccept(done -> {});
     }
 
-    /** Releases all partitions. */
     void close() {
         closed = true;
         CompletableFuture<Boolean> leaving = session.submit("leaving", connection -> {

@@ -219,7 +219,10 @@ final class PartitionCursor {
                 : receiveUnordered(countMax, nowMs, invisibleMs, wanted);
     }
 
-    /** Applies the filter to messages that have entered the window without it: inherited ones, and those of lanes. */
+    /**
+     * Applies the filter to messages that entered the window unfiltered: those from the previous owner, and those with
+     * a lane.
+     */
     private void dropUnwanted(long nowMs, Predicate<MessageRow> wanted) {
         mayHoldUnfiltered = false;
         for (Iterator<UnackedMessage> window = unacked.values().iterator(); window.hasNext(); ) {
@@ -403,7 +406,6 @@ final class PartitionCursor {
         return message != null && message.lease == lease ? message : null;
     }
 
-    /** Acknowledges a message. */
     void done(long pos) {
         unacked.remove(pos);
         updateCommitted();
@@ -474,7 +476,7 @@ final class PartitionCursor {
         return unacked.size() >= UNACKED_MAX;
     }
 
-    /** Lets any process settle a lease, through the database only. */
+    /** Detaches a lease, so that any process can settle it, but only through the database. */
     void detach(long pos, long lease, long nowMs) {
         UnackedMessage message = held(pos, lease);
         if (message != null) {

@@ -82,7 +82,7 @@ final class Processes {
                     group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2);
         }
 
-        /** Previous releases take {@code group@lane} for another group. */
+        /** Older releases treat {@code group@lane} as a separate group. */
         private String text() {
             return group
                     + (lane.isEmpty() ? "" : '@' + URLEncoder.encode(lane, StandardCharsets.UTF_8))
@@ -175,7 +175,6 @@ final class Processes {
         }
     }
 
-    /** Refreshes the list of live processes. */
     void refresh(Connection connection) throws SQLException {
         alive = read(connection, clock::set);
     }
@@ -207,7 +206,8 @@ final class Processes {
 
     /** Reads the lanes that have a live consumer of a topic, each with whether it is consumed in order. */
     Map<String, Boolean> openLanes(Connection connection, String group, String topic) throws SQLException {
-        return lanes(read(connection, nowMs -> {}), group, topic); // a clock sample would count as a heartbeat
+        // does not sample the clock, because that would count as a heartbeat
+        return lanes(read(connection, nowMs -> {}), group, topic);
     }
 
     /** Returns whether a lane was open at the last refresh. */
@@ -258,7 +258,6 @@ final class Processes {
         return reasons;
     }
 
-    /** Deregisters this process. */
     void leave(Connection connection) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(dialect.sql("DELETE FROM tern_process WHERE id = ?"))) {
@@ -268,8 +267,8 @@ final class Processes {
     }
 
     /**
-     * Returns the processes that share a topic's partitions for a group, in the same order in every process: those of
-     * the base or, while it has none, those of the lanes.
+     * Returns the processes that share a topic's partitions for a group, in the same order in every process. These are
+     * the processes with members outside any lane or, if there are none, those with lane members.
      */
     List<String> sharing(String group, String topic) {
         List<String> base =

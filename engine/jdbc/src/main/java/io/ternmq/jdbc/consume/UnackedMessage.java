@@ -21,8 +21,8 @@ final class UnackedMessage {
     long lease;
 
     /**
-     * Whether the message was inherited from the partition's previous owner. That process may still have acknowledged
-     * it through the database, which must be checked before delivery. So may any process after a detached lease.
+     * Whether another process may have acknowledged the message through the database, which must be checked before
+     * delivery. That is possible if it was inherited from the partition's previous owner, or had a detached lease.
      */
     boolean isForeign;
 
@@ -35,7 +35,7 @@ final class UnackedMessage {
     @Nullable
     MessageRow row;
 
-    /** Null until the message has been loaded; it outlasts an eviction. */
+    /** Null until the message has been loaded; kept after eviction. */
     @Nullable
     String orderingGroup;
 
@@ -47,14 +47,14 @@ final class UnackedMessage {
     /** Whether it has entered the window without passing the base's filter. */
     boolean isUnfiltered;
 
-    /** Who may receive a message. Only a message with a lane is ever not for the base. */
+    /** Which consumers may receive a message. A message without a lane always goes to the base. */
     enum Route {
         BASE,
         /** Not known yet, because its lane may just have opened. */
         UNDECIDED,
-        /** Its lane, after the earlier messages of its ordering group. */
+        /** For its lane, once the earlier messages of its ordering group are done. */
         WAITING,
-        /** Its lane, through a row in {@code tern_offer}. */
+        /** For its lane, and offered through a row in {@code tern_offer}. */
         OFFERED
     }
 

@@ -84,7 +84,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 new RowOrigin(group, jdbcPartition.id(), pos, all));
     }
 
-    /** Returns how often the message was delivered again before it became this retry or dead letter. */
+    /** Returns how often the message was redelivered before it became this retry or dead letter. */
     public int retries() {
         return number(all.getOrDefault(PropertyNames.DEAD_LETTER_RETRIES, all.get(PropertyNames.RECONSUME_TIME)));
     }

@@ -73,7 +73,7 @@ public final class LogPoller {
          */
         default void onFetched(boolean hasMore) {}
 
-        /** Returns the heap that the rows take which it still holds. */
+        /** Returns the heap size of the rows that the subscriber still holds. */
         default long heldBytes() {
             return 0;
         }
@@ -197,8 +197,8 @@ public final class LogPoller {
     }
 
     /**
-     * Checks the limit before each statement. The subscribers take turns to be first, and polling goes on while none
-     * may read, because room can come from any group.
+     * Checks the read-ahead limit before each statement. The subscribers are served round-robin. Polling continues even
+     * while none may read, because any group may free memory.
      */
     private void pollWithinLimit() {
         List<Subscriber> all = new ArrayList<>(subscribers);

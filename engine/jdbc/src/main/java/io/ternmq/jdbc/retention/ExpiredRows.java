@@ -20,7 +20,7 @@ public final class ExpiredRows {
     private static final String SPACE = "retention";
     private static final String NAME = "expired";
 
-    /** Further pairs are counted together, so that the entry stays within its size limit. */
+    /** The maximum number of group and topic pairs. Further pairs share one count, which bounds the entry's size. */
     private static final int PAIRS_MAX = 5_000;
 
     private final Dialect dialect;

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * on the thread that holds the connection.
  */
 final class PartitionLimits {
-    /** The space of the entries that hold, by partition id, a range of offsets and the size of its messages. */
+    /** The namespace of the entries that store, by partition id, an offset range and the size of its messages. */
     static final String SIZES = "retention-size";
 
     private static final int ROWS = 5_000;
@@ -35,7 +35,10 @@ final class PartitionLimits {
         this.entries = new EntryRows(dialect);
     }
 
-    /** Returns the offset after the last message that was stored before the time. A missing row proves nothing. */
+    /**
+     * Returns the offset after the last message that was stored before the time. A missing row is not treated as
+     * expired.
+     */
     long storedBefore(Connection connection, JdbcPartition part, long end, long timeMs) throws SQLException {
         long low = part.begin();
         long high = end;
@@ -51,8 +54,8 @@ final class PartitionLimits {
     }
 
     /**
-     * Counts the new messages, and drops those before an offset and those without which the rest still has the given
-     * size. When time runs out, the result covers less and so deletes less.
+     * Adds the new messages to the tally. Then drops the messages before an offset, and the oldest ones while the rest
+     * still has the given size. If time runs out, the tally is incomplete, so fewer messages are deleted.
      */
     Tally within(Connection connection, JdbcPartition part, long end, long from, long bytesMax, BooleanSupplier hasTime)
             throws SQLException {
@@ -87,7 +90,7 @@ final class PartitionLimits {
         return new Tally(first, counted, bytes);
     }
 
-    /** Stores a tally whose first offset is now the partition's. */
+    /** Stores a tally that starts at the partition's new first offset. */
     void store(Connection connection, JdbcPartition part, Tally tally) throws SQLException {
         String text = tally.first() + " " + tally.end() + " " + tally.bytes();
         Optional<String> unused =

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Reads and replaces the spans of partitions. Immutable; runs on the thread that holds the connection.
+ * Reads and replaces the partitions' spans, which map offset ranges to log tables. Immutable; runs on the thread that
+ * holds the connection.
  *
  * <p>A partition that must outlive the rotation of the log tables is <b>pinned</b>: {@link #PINNED} is added to its log
- * numbers. They name the same tables but no log in {@code tern_logs}, so the partition never rolls over again, no
- * message is copied, and emptying a table leaves its rows out.
+ * numbers. The numbers still map to the same tables, but match no log in {@code tern_logs}. The partition therefore
+ * never rolls over again, and its rows are kept when a table is emptied.
  */
 final class PartitionSpans {
     /** A multiple of {@link Dialect#LOG_TABLES} that no log number reaches. */
@@ -60,7 +61,7 @@ final class PartitionSpans {
     }
 
     /**
-     * Makes a partition begin at an offset from its first to its end.
+     * Advances a partition's first offset, at most to its end offset.
      *
      * @return false if its row has changed since it was read
      */

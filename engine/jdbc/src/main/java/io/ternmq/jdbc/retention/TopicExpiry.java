@@ -31,10 +31,12 @@ import java.util.function.LongSupplier;
  * retention lease may pin. Immutable; runs on the thread that holds the connection.
  */
 public final class TopicExpiry {
-    /** The retention lease of this version. Once it exists, that of earlier versions is never free again. */
+    /**
+     * The name of the retention lease in this version. Once it exists, the lease that older versions use stays taken.
+     */
     public static final String LEASE = "retain";
 
-    /** The space of the entries that mark, by partition id, rows that are still to be deleted. */
+    /** The namespace of the entries that mark, by partition id, the rows that are still to be deleted. */
     private static final String TRIMMED = "retention-trimmed";
 
     private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
@@ -51,7 +53,7 @@ public final class TopicExpiry {
     private final EntryRows entries;
     private final LogTableReader log;
 
-    /** @param retention this process's time for topics without their own */
+    /** @param retention the default retention time in this process */
     public TopicExpiry(Dialect dialect, Duration retention, LongSupplier nanoTime) {
         this.dialect = dialect;
         this.defaultMs = retention.toMillis();
@@ -63,14 +65,14 @@ public final class TopicExpiry {
         this.log = new LogTableReader(dialect);
     }
 
-    /** Returns this process's retention time for topics without their own. */
+    /** Returns the default retention time in this process. */
     public long defaultMs() {
         return defaultMs;
     }
 
     /**
-     * Returns an SQL condition that holds while the message at a table's {@code part} and {@code pos} may outlive the
-     * rotation of the log tables.
+     * Returns an SQL condition on a table's {@code part} and {@code pos} that is true if the message may be in a pinned
+     * partition.
      */
     public static String mayBePinned(String table) {
         return "EXISTS (SELECT 1 FROM tern_part p WHERE p.id = " + table + ".part AND p.log >= " + PartitionSpans.PINNED
@@ -81,7 +83,9 @@ public final class TopicExpiry {
         return expired;
     }
 
-    /** Returns the ids of the topics that {@link #enforce} has work for, and forgets deleted partitions. */
+    /**
+     * Returns the ids of the topics that {@link #enforce} must process, and removes the state of deleted partitions.
+     */
     public Set<Integer> topics(Connection connection) throws SQLException {
         if (dialect.version() < 3) {
             return Set.of();
@@ -117,7 +121,7 @@ public final class TopicExpiry {
         return Statements.query(connection, dialect.sql(select), row -> row.getInt(1), values);
     }
 
-    /** Makes a changed retention take effect. Rows are left to {@link #enforce}. */
+    /** Applies a changed retention setting. The rows are deleted later, by {@link #enforce}. */
     public void changed(Connection connection, int topic) throws SQLException {
         List<Row> rows = spans.where(connection, "t.id = ?", topic);
         if (!rows.isEmpty() && rows.get(0).retention().timeMs() != TopicRetention.DEFAULT) {
@@ -126,7 +130,10 @@ public final class TopicExpiry {
         expire(connection, rows, false, slice());
     }
 
-    /** An earlier version would empty whole log tables, whatever their topics declare. */
+    /**
+     * Locks older versions out of retention, because they would empty whole log tables regardless of per-topic
+     * retention.
+     */
     private void excludeEarlierVersions(Connection connection) throws SQLException {
         String insert = "INSERT INTO tern_chore (name, until) VALUES (?, $now + " + LEASE_MS + ")";
         Statements.update(connection, dialect.insertIgnore(insert), LEASE);
@@ -137,7 +144,7 @@ public final class TopicExpiry {
     /**
      * Deletes some of a topic's expired messages.
      *
-     * @param hasLease whether this process holds the retention lease, and so knows the time for all other topics
+     * @param hasLease whether this process holds the retention lease, and therefore knows the default retention time
      * @return false if work remains for another call
      */
     public boolean enforce(Connection connection, int topic, boolean hasLease) throws SQLException {
@@ -158,7 +165,8 @@ public final class TopicExpiry {
     }
 
     /**
-     * Pins every partition that must outlive a log, and counts what the others' groups are about to lose with it.
+     * Prepares to empty a log table. Pins every partition whose messages must stay, and counts the unconsumed messages
+     * that the groups of the other partitions will lose.
      *
      * @return the ids of the partitions whose rows must stay in that log's table
      */
@@ -222,7 +230,7 @@ public final class TopicExpiry {
         return offsets;
     }
 
-    /** Returns false if a size was not counted to the end. */
+    /** Returns false if time ran out before a partition's size was fully counted. */
     private boolean expire(Connection connection, List<Row> rows, boolean hasLease, BooleanSupplier hasTime)
             throws SQLException {
         if (rows.isEmpty()) {
@@ -263,12 +271,17 @@ public final class TopicExpiry {
         return isDone;
     }
 
-    /** The searches take a while, and an operator who extends the retention meanwhile must not lose messages. */
+    /**
+     * Rechecks the setting, because the searches are slow and an operator may have extended the retention meanwhile.
+     */
     private boolean isUnchanged(Connection connection, Row row) throws SQLException {
         return spans.where(connection, "p.id = ?", row.part().id()).equals(List.of(row));
     }
 
-    /** A group without a valid offset in the partition needs all of it, and so does a topic without a group. */
+    /**
+     * Returns the offset below which all groups have consumed. Nothing counts as consumed if the topic has no group, or
+     * a group has no valid offset in the partition.
+     */
     private static long consumed(JdbcPartition part, long end, Collection<Map<Integer, Long>> groups) {
         return groups.stream()
                 .mapToLong(offsets -> offsets.getOrDefault(part.id(), 0L))
@@ -298,7 +311,10 @@ public final class TopicExpiry {
         return true;
     }
 
-    /** Deletes all stored messages of a topic, and returns their number. Rows are left to {@link #enforce}. */
+    /**
+     * Deletes all stored messages of a topic, and returns their number. The rows are deleted later, by
+     * {@link #enforce}.
+     */
     public long purge(Connection connection, int topic) throws SQLException {
         long count = 0;
         for (Row row : spans.where(connection, "t.id = ?", topic)) {

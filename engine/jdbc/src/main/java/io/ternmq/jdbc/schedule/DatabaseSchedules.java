@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each schedule with its progress in one entry, which is replaced by compare-and-set in the transaction that
- * sends a message. That alone makes each tick fire once; a lease merely keeps the processes from competing for it.
+ * Stores each schedule and its progress in one entry, which is updated by compare-and-set in the transaction that sends
+ * a message. This guarantees that each tick fires once. A lease only avoids contention between processes.
  */
 public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
 
@@ -46,7 +46,10 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     private static final String LEASE = "schedules";
     private static final int LEASE_POLLS = 4;
 
-    /** Follows the progress, in which the character 2 ends each field, and no field is empty. */
+    /**
+     * Separates the progress from the schedule. It cannot occur in the progress, whose fields are non-empty and end
+     * with U+0002.
+     */
     private static final String SEPARATOR = "\u0002\u0002";
 
     private final Session session;
@@ -91,7 +94,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         return service;
     }
 
-    /** Keeps this process from becoming the one that sends the due messages. */
+    /** Prevents this process from acquiring the lease, so that other processes send the due messages. */
     public void leaveToOthers() {
         isPassive = true;
     }

@@ -134,7 +134,10 @@ public final class Schema {
         }
     }
 
-    /** After {@code prepare}, returns why the version to use hides data that the tables may hold, if it does. */
+    /**
+     * Returns why the usable schema version cannot see all data in the tables, if that is the case. Call after
+     * {@code prepare}.
+     */
     public Optional<String> hidden() {
         return hidden;
     }
@@ -152,7 +155,7 @@ public final class Schema {
     }
 
     /**
-     * Calls stored procedures with nothing to do, which also checks the EXECUTE privilege.
+     * Calls the stored procedures with empty input, which also checks the EXECUTE privilege.
      *
      * @param calls {@code #} stands for the number of each log table
      */

@@ -34,7 +34,10 @@ import java.util.stream.IntStream;
  */
 public final class DeduplicatedSends {
 
-    /** Bounds the repetitions after another process has recorded an id, or a partition has rolled over. */
+    /**
+     * The maximum number of attempts. A send is retried if another process has recorded its id, or a partition has
+     * rolled over.
+     */
     private static final int TRIES_MAX = 10;
 
     private final Session appending;
@@ -72,7 +75,7 @@ public final class DeduplicatedSends {
         this.transactions = new SendQueue<>(transacting, dialect, 1, batch -> batch.forEach(Runnable::run));
     }
 
-    /** Appends those messages whose ids are new, atomically. The others get the receipts of their first sends. */
+    /** Atomically appends the messages whose ids are new. Duplicates get the receipt of their original send. */
     public CompletableFuture<List<SendReceipt>> append(
             JdbcTopic topic, Partition partition, List<NewMessage> messages, List<String> messageIds) {
         List<SentId> ids =
@@ -182,7 +185,7 @@ public final class DeduplicatedSends {
         SendReceipt receipt;
         try {
             receipt = send.get();
-        } catch (RuntimeException e) { // the application may commit nevertheless
+        } catch (RuntimeException e) { // the application may still commit the transaction
             forget(connection, id, e);
             throw e;
         }

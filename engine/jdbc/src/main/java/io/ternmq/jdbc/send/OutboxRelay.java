@@ -88,7 +88,6 @@ public final class OutboxRelay {
         this.nextFullScanNanos = nanoTime.getAsLong();
     }
 
-    /** Starts polling. */
     public void start() {
         expect();
     }

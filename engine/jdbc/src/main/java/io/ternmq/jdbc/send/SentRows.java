@@ -26,7 +26,7 @@ public final class SentRows {
     private final boolean isMySql;
 
     /**
-     * What the receipt of a message's first send said.
+     * The receipt of a message's original send.
      *
      * @param no the number of its partition
      */
@@ -51,8 +51,8 @@ public final class SentRows {
     }
 
     /**
-     * Returns the first sends of those ids that are in their window, and deletes those that have left it. Fails rather
-     * than wait for an application's transaction.
+     * Returns the original sends of the ids that are still in their deduplication window, and deletes the expired ids.
+     * Fails instead of waiting for an application's transaction.
      */
     Map<SentId, FirstSend> find(Connection connection, Collection<SentId> ids) throws SQLException {
         Map<List<Long>, FirstSend> live = new HashMap<>();
@@ -142,7 +142,7 @@ public final class SentRows {
     }
 
     /**
-     * Lets the id of a delayed message that is being recalled be sent again.
+     * Removes the id of a recalled delayed message from the deduplication window, so that it can be sent again.
      *
      * @param seq the key of the message in {@code tern_waiting}, with which its handle begins
      */

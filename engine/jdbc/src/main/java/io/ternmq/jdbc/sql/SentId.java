@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  */
 public record SentId(long high, long low, long windowMs) {
 
-    /** @param topic the topic's database id, so that a recreated topic remembers nothing */
+    /** @param topic the topic's database id, so that a recreated topic starts with an empty window */
     public static SentId of(int topic, String id, long windowMs) {
         ByteBuffer hash = ByteBuffer.wrap(NewMessage.digest(topic + " " + id));
         return new SentId(hash.getLong() >>> 1, hash.getLong() >>> 1, windowMs);

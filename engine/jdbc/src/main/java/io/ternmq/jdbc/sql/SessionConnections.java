@@ -12,7 +12,6 @@ public interface SessionConnections {
      */
     BorrowedConnection acquire() throws SQLException;
 
-    /** Returns a connection after use. */
     void release(BorrowedConnection borrowedConnection);
 
     /** Closes a broken connection. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The ids of processes, which also tell whether a process knows schema version 3, and whether it uses it. */
+/** Process ids. An id also encodes whether the process supports schema version 3, and whether it uses that version. */
 public final class ProcessIds {
 
     private static final int RANDOM_CHARS = 12;

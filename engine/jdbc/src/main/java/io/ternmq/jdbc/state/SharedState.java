@@ -42,23 +42,23 @@ public final class SharedState {
         return call(space, connection -> rows.version(connection, space, name));
     }
 
-    /** Lists entries in the order of their names' bytes, after a name; the empty name is before all. */
+    /** Lists the entries after a name, in the byte order of their names. An empty name starts at the first entry. */
     public List<Entry> list(String space, String after, int countMax) {
         return call(space, connection -> rows.list(connection, space, after, countMax));
     }
 
-    /** Lists entries in descending order, before a name; the empty name is after all. */
+    /** Lists the entries before a name, in descending order. An empty name starts at the last entry. */
     public List<Entry> listBackwards(String space, String before, int countMax) {
         return call(space, connection -> rows.listBackwards(connection, space, before, countMax));
     }
 
-    /** Returns a number that differs after any change of a space; 0 if the space is empty. */
+    /** Returns a number that changes whenever an entry of the space changes; 0 if the space is empty. */
     public long stamp(String space) {
         return call(space, connection -> rows.stamp(connection, space));
     }
 
     /**
-     * Stores a value if the entry has the expected version, and returns whether it had.
+     * Stores a value if the entry has the expected version. Returns whether it was stored.
      *
      * @param space up to 64 bytes
      * @param name up to 512 bytes
@@ -70,7 +70,7 @@ public final class SharedState {
         return call(space, connection -> rows.put(connection, space, entry, expected));
     }
 
-    /** Deletes an entry if it has the expected version, and returns whether it had. */
+    /** Deletes an entry if it has the expected version. Returns whether it was deleted. */
     public boolean delete(String space, String name, long expected) {
         return call(space, connection -> rows.delete(connection, space, name, expected));
     }

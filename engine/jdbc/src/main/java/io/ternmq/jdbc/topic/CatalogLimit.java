@@ -8,8 +8,9 @@ import java.sql.SQLException;
 import java.util.Locale;
 
 /**
- * Limits what the admin interface and HTTP create; an application's sends and consumers are exempt. The limits are far
- * below what one admin request can read, which leaves room for dead-letter topics and for concurrent creations.
+ * Limits the topics and groups that the admin interface and HTTP create; an application's sends and consumers are
+ * exempt. The limits are far below what one admin request can read, which leaves headroom for dead-letter topics and
+ * concurrent creations.
  */
 enum CatalogLimit {
     PARTITIONS("tern_part", 100_000),
@@ -27,7 +28,7 @@ enum CatalogLimit {
         return max;
     }
 
-    /** @throws InvalidRequestException if adding so many would exceed the limit */
+    /** @throws InvalidRequestException if adding this many would exceed the limit */
     void requireRoom(Connection connection, Dialect dialect, int added) throws SQLException {
         String count = dialect.sql("SELECT count(*) FROM " + table);
         long total = added

@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that were loaded last, which includes those with members here, since each heartbeat reloads them. Paused
- * groups are evicted last, because a group that is not cached may consume. Thread-safe; reads take no lock.
+ * A cache of the most recently loaded groups. It includes all groups with local members, because each heartbeat reloads
+ * those. Paused groups are evicted last, because an uncached group is treated as not paused. Thread-safe; reads take no
+ * lock.
  */
 final class GroupCache {
 

@@ -14,7 +14,6 @@ public final class JdbcNames {
      */
     public static final String RETRY_PREFIX = "%RETRY%";
 
-    /** Prefix of a group's dead-letter topic. */
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
     /** The topic for responses to requests. */

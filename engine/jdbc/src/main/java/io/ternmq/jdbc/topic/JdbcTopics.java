@@ -123,7 +123,7 @@ public final class JdbcTopics {
         });
     }
 
-    /** Like {@link #find}, but takes no statement if the topic is cached. */
+    /** Like {@link #find}, but runs no SQL if the topic is cached. */
     public CompletableFuture<Optional<JdbcTopic>> findCached(String name) {
         JdbcTopic cached = known.get(name);
         return cached == null ? find(name) : CompletableFuture.completedFuture(Optional.of(cached));

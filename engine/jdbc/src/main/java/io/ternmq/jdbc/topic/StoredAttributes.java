@@ -19,15 +19,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of topics or groups. Each has an entry under its id, with a line {@code name=value} for each
- * attribute. Immutable; runs on the thread that holds the connection.
+ * The attributes of topics or groups. Each topic or group has an entry under its id, with one line {@code name=value}
+ * per attribute. Immutable; runs on the thread that holds the connection.
  */
 public final class StoredAttributes {
 
-    /** The space of the topics' entries. */
     public static final String TOPICS = "topic";
 
-    /** The space of the groups' entries. */
     public static final String GROUPS = "group";
 
     private final Dialect dialect;
@@ -41,7 +39,7 @@ public final class StoredAttributes {
         this.space = space;
     }
 
-    /** Returns an SQL expression that {@link #read} decodes, so that loading attributes takes no extra statement. */
+    /** Returns an SQL expression that {@link #read} decodes, so that loading attributes needs no extra statement. */
     public String column(String id) {
         return dialect.version() < 3
                 ? "NULL"

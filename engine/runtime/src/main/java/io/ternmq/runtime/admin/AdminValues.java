@@ -42,7 +42,9 @@ final class AdminValues {
         return new Partition(topic, broker != null ? broker : admin.shards().get(0), id);
     }
 
-    /** @param topic the topic that the message was sent to, which is not where a delayed or dead message is stored */
+    /**
+     * @param topic the topic that the message was sent to; a delayed message or dead letter is stored in another topic
+     */
     static ReceivedMessage message(ServerAdmin admin, String topic, MessageView view, Converters converters) {
         Map<String, String> properties = new LinkedHashMap<>(view.properties());
         properties.keySet().removeIf(ReservedProperties::contains);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** A group's dead letters through the admin interface. */
 record TranslatedDeadLetters(AdminCalls calls, Converters converters, String group) implements DeadLetterQueue {
 
-    /** What the queue has noted about the failure; a resent message does not carry it. */
+    /** The properties that record the failure; they are removed from a resent message. */
     private static final Set<String> FAILURE_PROPERTIES = Set.of(PropertyNames.FAILURE, PropertyNames.FAILURE_MS);
 
     @Override

@@ -24,7 +24,7 @@ public final class TranslatedSchedules implements Schedules {
     private final Function<ServerAdmin, ScheduleAdmin> area;
     private final Converters converters;
 
-    /** Serves a tool that has an admin interface but no engine. Bodies must be bytes or strings. */
+    /** Creates the schedules for a tool that has an admin interface but no engine. Bodies must be bytes or strings. */
     public TranslatedSchedules(ServerAdmin admin) {
         this(new AdminCalls(() -> admin), ServerAdmin::schedules, new Converters(List.of()));
     }

@@ -63,8 +63,8 @@ final class ConnectingSubscription implements Subscription {
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread()
-                    .interrupt(); // the thread is private, so an interrupt means that the process is exiting
+            // only this class uses the thread, so an interrupt means that the process is exiting
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -7,7 +7,6 @@ interface TopicConsumption {
 
     void resume();
 
-    /** Suspends receiving. */
     void pause();
 
     /**

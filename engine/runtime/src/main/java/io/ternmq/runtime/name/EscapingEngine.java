@@ -40,8 +40,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Takes and returns names of topics and groups as applications write them, over an engine that uses the
- * {@linkplain NameEscaping stored form}. A call whose names need no converting passes through without allocating.
+ * Wraps an engine that uses the {@linkplain NameEscaping stored form} of topic and group names. Escapes the names in
+ * arguments, and unescapes them in results. A call whose names need no conversion passes through without allocating.
  * Thread-safe.
  */
 public final class EscapingEngine implements Engine {
@@ -49,7 +49,10 @@ public final class EscapingEngine implements Engine {
 
     private final Engine engine;
 
-    /** The subscribed topics that the application wrote in the stored form, which their retries then have too. */
+    /**
+     * The subscribed topics that the application spelled in the stored form. Their retried messages use that spelling
+     * too.
+     */
     private final Map<String, String> writtenEscaped = new ConcurrentHashMap<>();
 
     public EscapingEngine(Engine engine) {
@@ -188,7 +191,7 @@ public final class EscapingEngine implements Engine {
                 read,
                 response -> new ReadResponse(
                         response.messages().stream().map(spelling::shown).toList(), response.nextOffset()));
-        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // if the caller gave up
+        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // in case the caller has cancelled
         return shown;
     }
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Renames an engine's results. An application gets a topic's name back as it wrote it, even if that is the stored
- * form. Other names are unescaped.
+ * Converts the names in an engine's results. A topic that the application named keeps the application's spelling, even
+ * if that is the stored form. Other names are unescaped.
  *
  * @param written the names as the application wrote them, by stored name
  */
@@ -22,7 +22,7 @@ public record Spelling(Map<String, String> written) {
         return new Spelling(Map.of(NameEscaping.escape(topic), topic));
     }
 
-    /** Returns whether the names in all results about this topic stay as they are. */
+    /** Returns whether the results for this topic need no name conversion. */
     static boolean isPlain(String storedTopic) {
         return storedTopic.indexOf('%') < 0; // retry and dead-letter topics hold messages of other topics
     }
@@ -48,7 +48,7 @@ public record Spelling(Map<String, String> written) {
         return inTopic(topic == null ? NameEscaping.unescape(partition.topic()) : topic, partition);
     }
 
-    /** Returns a view, because a send looks at only one of the partitions. */
+    /** Returns a lazy view, because a send uses only one of the partitions. */
     List<Partition> shown(List<Partition> partitions) {
         return new AbstractList<>() {
             @Override
@@ -67,7 +67,7 @@ public record Spelling(Map<String, String> written) {
         return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
     }
 
-    /** The result's origin is the engine's own message. */
+    /** Converts the message's names. The engine's message becomes the result's origin. */
     public StoredMessage shown(StoredMessage message) {
         Partition partition = shown(message.partition());
         return partition.equals(message.partition())
@@ -85,7 +85,7 @@ public record Spelling(Map<String, String> written) {
                         message);
     }
 
-    /** The result's handle is the engine's own lease. */
+    /** Converts the lease's names. The engine's lease becomes the result's handle. */
     LeasedMessage shown(LeasedMessage lease) {
         return new LeasedMessage(shown(lease.message()), lease.deadline(), lease);
     }

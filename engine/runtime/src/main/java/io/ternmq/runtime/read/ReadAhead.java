@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads partitions without waiting for messages. While a partition has a backlog, its next response is already on its
- * way when the caller asks for it. A partition holds at most two responses. Not thread-safe.
+ * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched. A
+ * partition holds at most two responses. Not thread-safe.
  */
 final class ReadAhead {
     /** With responses of 512 KiB, a reader holds about 8 MiB at most. */
@@ -51,7 +51,8 @@ final class ReadAhead {
         if (!ahead.buffered().messages().isEmpty() || following == null) {
             return take(request, ahead.buffered(), following);
         }
-        // An empty response or a failure may be outdated by now. The offset is kept, because it may be a reset.
+        // A prefetched empty response or failure may be stale by now. Keep the offset, because it may come from a
+        // reset.
         var empty = new ReadResponse(List.of(), request.offset());
         ReadResponse response = Awaiting.get(following.exceptionally(failure -> empty));
         return response.messages().isEmpty()

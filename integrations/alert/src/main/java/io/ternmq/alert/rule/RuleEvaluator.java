@@ -86,7 +86,7 @@ public final class RuleEvaluator {
         return violations(rule, failed(schedules));
     }
 
-    /** Returns the violations of a backup-age rule. A scheduled backup is not late within 13/12 of its interval. */
+    /** Returns the violations of a backup-age rule. A scheduled backup is late only after 13/12 of its interval. */
     public List<RuleViolation> evaluate(AlertRule rule, BackupAdmin.BackupStatus backups, long nowMs) {
         if (backups.failure() != null) {
             String text = "the last backup failed: " + backups.failure();

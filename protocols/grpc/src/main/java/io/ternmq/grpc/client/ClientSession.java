@@ -54,7 +54,8 @@ public final class ClientSession implements DuplexConnection {
     }
 
     /**
-     * Verifies the stream's own signature again, for a stream that was opened before its user existed. Any thread.
+     * Verifies the stream's signature again, because the stream may have been opened before its user existed.
+     * Thread-safe.
      *
      * @throws RejectedException if the stream has no valid signature
      */
@@ -167,7 +168,7 @@ public final class ClientSession implements DuplexConnection {
         send(command, afterSend);
     }
 
-    /** These clients report only their threads. */
+    /** gRPC clients report only a thread dump. */
     @Override
     public void describe(
             String group, Member consumer, boolean withThreads, Consumer<@Nullable ConsumerReport> callback) {

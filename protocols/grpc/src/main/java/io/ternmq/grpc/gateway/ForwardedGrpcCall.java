@@ -60,7 +60,7 @@ final class ForwardedGrpcCall<Q, R extends Message> {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
         start(shard, request, responses -> {
-            // The shard cannot see that messages were lost here, except by the end of the connection.
+            // The shard notices that these messages were not delivered only if the connection closes.
             Runnable onLost = responses.stream().anyMatch(isRenewed) ? call.connection()::close : () -> {};
             long bytes =
                     responses.stream().mapToLong(Message::getSerializedSize).sum();
@@ -77,7 +77,7 @@ final class ForwardedGrpcCall<Q, R extends Message> {
         });
     }
 
-    /** Responds once all shards have, or fails with the first shard that does. */
+    /** Forwards the call to every shard. Responds once all have responded, or fails at the first failure. */
     void toEach(Map<Integer, Q> requests, Function<List<R>, R> merger) {
         toEach(requests, (shard, response) -> response, merger);
     }
@@ -117,7 +117,7 @@ final class ForwardedGrpcCall<Q, R extends Message> {
         toShard.halfClose();
     }
 
-    /** A call takes over its headers. */
+    /** Copies the headers, because each call takes ownership of the headers that it is given. */
     static Metadata copy(Metadata headers) {
         var copy = new Metadata();
         copy.merge(headers);

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's telemetry stream, which every shard needs. A shard's stream is opened again after a leader change, so the
- * client notices none. Confined to the client's event loop.
+ * Forwards a client's telemetry stream to every shard. After a leader change, that shard's stream is reopened without
+ * the client noticing. Confined to the client's event loop.
  */
 final class ForwardedTelemetry extends ServerCall.Listener<TelemetryCommand> {
 
@@ -31,7 +31,9 @@ final class ForwardedTelemetry extends ServerCall.Listener<TelemetryCommand> {
     private final Metadata headers;
     private final Map<Integer, ShardStream> streams = new HashMap<>();
 
-    /** The shards that have not responded to the latest settings. The client starts to work when it has a response. */
+    /**
+     * The shards that have not responded to the latest settings. The client waits for a response before it starts work.
+     */
     private final BitSet awaited = new BitSet();
 
     private @Nullable TelemetryCommand settings;

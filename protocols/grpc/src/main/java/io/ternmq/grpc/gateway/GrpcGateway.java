@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 /** Picks the shard of each gRPC call at the external address. Thread-safe. */
 public final class GrpcGateway {
 
-    /** The protocol name of its tunnels. */
+    /** The protocol name of the gateway's tunnels. */
     public static final String PROTOCOL = "grpc";
 
     private final ServerServiceDefinition.Builder service =
@@ -113,8 +113,9 @@ public final class GrpcGateway {
     }
 
     /**
-     * A send does not say which queue its client picked. An ordering key always picks the same shard, which forwards
-     * the message if the topic's partitioner says so. Otherwise the message id picks, so that a retry is recognized.
+     * Picks the shard for a send, which does not name the client's queue. An ordering key always maps to the same
+     * shard, which forwards the message if the topic's partitioner requires it. Otherwise the message id decides, so
+     * that a retry reaches the same shard and is deduplicated.
      */
     private void send(ForwardedGrpcCall<SendMessageRequest, SendMessageResponse> call, SendMessageRequest request) {
         if (inbound.isBusy()) {
@@ -260,7 +261,7 @@ public final class GrpcGateway {
         return endpoints.getAddressesCount() == 0 ? advertised : endpoints;
     }
 
-    /** Omits shards without a leader, so that the client uses the others, unless no shard has a leader. */
+    /** Omits shards without a leader, so that the client uses the others. If no shard has a leader, none is omitted. */
     private <Q> Map<Integer, Q> toAll(Q request) {
         Map<Integer, Q> requests = new TreeMap<>();
         IntStream.range(0, dialer.shardCount())

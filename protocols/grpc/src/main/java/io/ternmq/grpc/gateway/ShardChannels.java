@@ -27,7 +27,7 @@ final class ShardChannels {
     /** The heap estimate of a channel with its HTTP/2 connection. */
     private static final int CHANNEL_BYTES = 32 * 1024;
 
-    /** Names the tunnels in gRPC's messages; nothing connects to it. */
+    /** A placeholder address that names the tunnels in gRPC's error messages; nothing connects to it. */
     private static final InetSocketAddress LEADER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     private static final AttributeKey<ShardChannels> KEY = AttributeKey.valueOf(ShardChannels.class, "channels");
@@ -56,7 +56,7 @@ final class ShardChannels {
         return created;
     }
 
-    /** @throws CallRejectedException if there is no memory for a new channel, or the client has gone */
+    /** @throws CallRejectedException if there is no memory for a new channel, or the client has disconnected */
     <Q, R> ClientCall<Q, R> newCall(int shard, MethodDescriptor<Q, R> method) {
         ManagedChannel channel = channels[shard];
         // A failed channel rejects calls until its backoff ends, whereas a new one waits for the next leader.

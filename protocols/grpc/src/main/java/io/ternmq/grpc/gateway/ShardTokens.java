@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Marks the texts that clients hand back unchanged (receipt handles, transaction ids, nonces) with their shard, as
+ * Prefixes the tokens that clients return unchanged (receipt handles, transaction ids, nonces) with their shard, as
  * {@code shard~text}.
  */
 final class ShardTokens {
@@ -18,7 +18,9 @@ final class ShardTokens {
         return text.isEmpty() ? text : shard + "~" + text;
     }
 
-    /** A text that is not marked with one of the shards goes to the first, which rejects it if it is malformed. */
+    /**
+     * Returns the token's shard. A token without a valid prefix goes to shard 0, which rejects it if it is malformed.
+     */
     static int shard(String token, int shardCount) {
         Matcher mark = MARK.matcher(token);
         int shard = mark.lookingAt() ? Integer.parseInt(mark.group(1)) : 0;

@@ -1,6 +1,6 @@
 /**
- * The gRPC port of the external address. It stands for all shards, and forwards each call through a tunnel to its
- * shard's leader. Start at {@link io.ternmq.grpc.gateway.GrpcGateway}.
+ * The gRPC port of the external address. It serves all shards, and forwards each call through a tunnel to its shard's
+ * leader. Start at {@link io.ternmq.grpc.gateway.GrpcGateway}.
  */
 @NullMarked
 package io.ternmq.grpc.gateway;

@@ -114,7 +114,7 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             boolean isTls = in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE;
-            // A gateway has ended its client's TLS.
+            // The gateway has already terminated the client's TLS.
             if (!isTls && isTlsRequired && ShardDialer.Origin.of(context.channel()) == null) {
                 in.skipBytes(in.readableBytes());
                 context.close();

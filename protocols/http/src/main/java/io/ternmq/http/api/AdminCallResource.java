@@ -10,7 +10,7 @@ import io.ternmq.node.admin.ClientAdminCall;
 import java.util.List;
 import java.util.Set;
 
-/** Carries the command line's admin calls. Each call is authorized and audited like the REST operation that makes it. */
+/** Serves the command line's admin calls. Each call is authorized and audited like the equivalent REST operation. */
 public final class AdminCallResource {
 
     private static final String BINARY = "application/octet-stream";

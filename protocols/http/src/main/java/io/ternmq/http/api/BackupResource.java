@@ -9,7 +9,7 @@ import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
 
-/** REST resource for the server's own backups. A request never names a destination. */
+/** REST resource for the server's backups. The destination comes from the settings, never from a request. */
 public final class BackupResource {
     private static final String BACKUPS = HttpCall.BASE + "/backups";
     private static final String STATUS = BACKUPS + "/status";

@@ -46,7 +46,7 @@ public final class MessageResource {
     static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
-    /** With any of these, a search by key scans the topic instead of using the key index. */
+    /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
     private static final List<Parameter<?>> SCANNING =
             List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
 

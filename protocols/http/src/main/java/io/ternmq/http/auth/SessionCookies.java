@@ -46,7 +46,8 @@ public final class SessionCookies {
     public record Session(boolean isUser, String name) {}
 
     /**
-     * @param serverToken signs the logins with it, which must not outlive it; null if only local clients can connect
+     * @param serverToken signs the sessions opened with it, so that they end when it changes; null if only local
+     *     clients can connect
      * @param sharedSecret signs all other logins; null to use the server token, or else a random secret
      * @param clockMs epoch milliseconds
      * @param credentialFingerprints maps a user name to a value that changes with the user's password

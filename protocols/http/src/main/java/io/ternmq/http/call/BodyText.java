@@ -16,7 +16,6 @@ public record BodyText(Encoding encoding, Object value) {
     public enum Encoding {
         /** UTF-8 text. */
         TEXT,
-        /** Embedded JSON, unchanged. */
         JSON,
         BASE64
     }

@@ -166,7 +166,6 @@ public final class HttpCall {
         return writer.write(part);
     }
 
-    /** Returns a path parameter. */
     public String path(String name) {
         String value = context.pathParam(name);
         if (value == null) {
@@ -409,7 +408,6 @@ public final class HttpCall {
         };
     }
 
-    /** Responds with 200 and a JSON body. */
     public void json(Object value) {
         json(200, value);
     }
@@ -427,12 +425,10 @@ public final class HttpCall {
         end(200, type, bytes);
     }
 
-    /** Responds with 204 No Content. */
     public void noContent() {
         write(204, null, Buffer.buffer());
     }
 
-    /** Responds with a problem. */
     public void problem(Problem problem) {
         if (!response().headWritten()) {
             problem.putHeaders(response());

@@ -132,7 +132,7 @@ public final class Json {
         }
     }
 
-    /** Editors on Windows write a byte order mark, and some write UTF-16. */
+    /** Removes a byte order mark and converts UTF-16, both of which editors on Windows may write. */
     private static byte[] withoutByteOrderMark(byte[] bytes) {
         int mark = UTF_8_MARK.length;
         if (bytes.length >= mark && Arrays.equals(bytes, 0, mark, UTF_8_MARK, 0, mark)) {

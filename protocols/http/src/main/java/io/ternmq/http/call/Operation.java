@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param body the type of the request body; null for none, {@link Object} for any
  * @param acceptsRawBody whether a non-JSON body is accepted as is
  * @param requiredRole the minimum role
- * @param isAudited whether the admin interface checks the role, so that it can audit a refusal
+ * @param isAudited whether the admin interface checks the role, so that it can audit a rejection
  * @param isPerShard whether it can be restricted to one shard
  * @param response the response schema
  * @param handler runs on the connection's event loop
@@ -113,7 +113,6 @@ public record Operation(
             this.summary = summary;
         }
 
-        /** Adds query parameters. */
         public Builder with(Parameter<?>... queryParameters) {
             parameters.addAll(List.of(queryParameters));
             return this;
@@ -137,7 +136,7 @@ public record Operation(
             return this;
         }
 
-        /** Leaves the role check to the admin interface, which also writes a refusal to the audit log. */
+        /** Leaves the role check to the admin interface, which also writes a rejection to the audit log. */
         public Builder audited() {
             isAudited = true;
             return this;

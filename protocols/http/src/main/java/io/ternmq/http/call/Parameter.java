@@ -29,7 +29,6 @@ public record Parameter<T>(
         Function<String, @Nullable T> parser,
         Map<String, Object> schema,
         boolean isRequired) {
-    /** Creates an optional parameter without further schema keywords. */
     public Parameter(String name, String type, String expected, String doc, Function<String, @Nullable T> parser) {
         this(name, type, expected, doc, parser, Map.of(), false);
     }
@@ -58,7 +57,6 @@ public record Parameter<T>(
                 .withSchema(Map.of("format", "int32", "minimum", min, "maximum", max));
     }
 
-    /** Creates a non-negative integer parameter. */
     public static Parameter<Long> count(String name, String doc) {
         return new Parameter<Long>(name, "integer", "a number, 0 or more", doc, text -> {
                     try {
@@ -98,7 +96,6 @@ public record Parameter<T>(
                 });
     }
 
-    /** Creates an enum parameter whose values are in lower case with hyphens. */
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {
         List<E> values = Arrays.asList(type.getEnumConstants());
         String names = values.stream().map(Parameter::apiName).collect(Collectors.joining(", "));

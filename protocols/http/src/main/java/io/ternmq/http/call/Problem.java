@@ -63,7 +63,7 @@ public record Problem(
             return of(500, "failed", "Internal server error", rejection.detail());
         }
         String detail = NameEscaping.unescape(rejection.detail())
-                .replaceFirst("^queueId: ", "partition: "); // REST says "partition" for "queue"
+                .replaceFirst("^queueId: ", "partition: "); // the REST API calls a queue a partition
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
         return new Problem(

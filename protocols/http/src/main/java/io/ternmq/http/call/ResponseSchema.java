@@ -14,7 +14,6 @@ public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) 
         this(type, form, List.of("application/json"));
     }
 
-    /** No body. */
     public static final ResponseSchema NOTHING = new ResponseSchema(Void.class, Form.ONE);
 
     public enum Form {
@@ -23,7 +22,6 @@ public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) 
         LIST,
         /** An object with {@code items}, and {@code next} if there are more. */
         PAGE,
-        /** Non-JSON text. */
         TEXT
     }
 

@@ -30,7 +30,7 @@ public interface HttpMessaging {
     /** Returns an action that cancels the receive, and releases the messages that it still leases. */
     Runnable receive(Caller caller, Take take, Callback<Taken> callback);
 
-    /** @param shard the shard of a lease that names none */
+    /** @param shard the shard to use if the lease text has no shard number */
     void settle(
             Caller caller,
             String lease,
@@ -49,7 +49,7 @@ public interface HttpMessaging {
             PollingMember member,
             OptionalInt shard) {}
 
-    /** @param missing if there are no messages, the broker names of the shards that could not be asked */
+    /** @param missing the broker names of the unreachable shards; set only if there are no messages */
     record Taken(List<Leased> messages, List<String> missing) {}
 
     /** @param attempt the delivery count, including this delivery */
@@ -58,7 +58,7 @@ public interface HttpMessaging {
     /** The lease and its expiry are meaningful only after an extension. */
     record Settled(LeaseStatus status, String lease, long untilMs) {}
 
-    /** Returns the rejection of a text that is no lease. */
+    /** Returns the error for a malformed lease. */
     static RuntimeException invalidLease(String text) {
         return new ProblemException(Problem.invalidValue("lease", text, "the lease of a received message"));
     }

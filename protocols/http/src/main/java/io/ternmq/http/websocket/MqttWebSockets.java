@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts MQTT over WebSocket. Browsers let any page open a WebSocket to any server, so the origin decides what a page
- * gets without a password; cookies are never used. Thread-safe.
+ * Accepts MQTT over WebSocket. Browsers let any page open a WebSocket to any server, so only pages of trusted origins
+ * may connect without a password, and cookies are ignored. Thread-safe.
  */
 public final class MqttWebSockets {
     public static final String PATH = "/mqtt";

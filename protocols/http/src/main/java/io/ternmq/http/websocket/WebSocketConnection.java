@@ -39,7 +39,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         try {
-            if (message instanceof ByteBuf bytes && !isClosing) { // not the end of the handshake's request
+            if (message instanceof ByteBuf bytes && !isClosing) { // ignores the end of the handshake's HTTP request
                 decoder.decode(bytes);
             }
         } finally {

@@ -41,7 +41,7 @@ final class WebSocketDecoder {
         void onPing(byte[] payload);
 
         /**
-         * The last call.
+         * Called last, when the stream ends.
          *
          * @param problem empty if the client has sent a close frame
          */
@@ -95,7 +95,9 @@ final class WebSocketDecoder {
         return opcode() >= CLOSE;
     }
 
-    /** Begins the payload if the header is complete. Returns what is wrong with the header; empty if nothing is. */
+    /**
+     * Starts reading the payload if the header is complete. Returns why the header is invalid; empty if it is valid.
+     */
     private String readHeader() {
         if (headerBytes < 2) {
             return "";

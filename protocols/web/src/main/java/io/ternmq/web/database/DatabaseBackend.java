@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
-    /** How soon a user's change or a settlement on another server takes effect here. */
+    /** The maximum delay until a change to a user, or a settlement, made on another server takes effect here. */
     private static final long REFRESH_MS = 250;
 
     /** After this long without contact, the server is not ready. */
@@ -137,7 +137,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                         LOG.error("A background task failed, retrying", failure);
                     }
                 },
-                0, // the first sample is what later dead letters are counted from
+                0, // new dead letters are counted from this first sample
                 pauseMs,
                 TimeUnit.MILLISECONDS);
     }
@@ -147,7 +147,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         refreshedMs = clock.time();
     }
 
-    /** Runs one round of alerts now. One runs by itself every {@link Alerts#EVERY_MS}. Blocks. */
+    /** Evaluates the alert rules now, in addition to the periodic evaluation. Blocks. */
     public synchronized void evaluateAlerts() {
         try {
             boolean holdsLease = state.acquire(ALERT_LEASE, ALERT_LEASE_TIME);
@@ -155,7 +155,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
             services.alerts().reload(holdsLease && !notifies);
             notifies = holdsLease;
         } catch (RejectedException | TernMQException unreachable) {
-            // The last lease holder continues, so that an outage of the database is notified too.
+            // The last lease holder keeps sending notifications, so that a database outage is reported too.
             LOG.warn("Failed to renew the lease for alerts: {}", unreachable.getMessage());
         }
         services.alerts().evaluate(as(AdminCaller.OWNER), shard -> false);

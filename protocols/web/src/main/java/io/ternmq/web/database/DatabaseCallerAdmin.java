@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A queue in a database as one caller sees it: the engine's admin with users, alerts and the audit log added. */
+/** The admin interface of a database queue for one caller: the engine's admin plus users, alerts and the audit log. */
 final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     private final Services services;

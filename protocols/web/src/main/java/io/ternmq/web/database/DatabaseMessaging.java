@@ -39,7 +39,9 @@ import java.util.concurrent.CompletableFuture;
 /** Sends, receives and settles over HTTP for a queue in a database. Any server can settle the leases of another. */
 final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
 
-    /** A receive reads the database in the background, so even one that does not wait needs some time. */
+    /**
+     * The minimum wait. A receive reads the database in the background, so it needs time even with no wait requested.
+     */
     private static final long WAIT_MS_MIN = 1_000;
 
     private static final int RESPONSE_BYTES_MAX = 4 << 20;

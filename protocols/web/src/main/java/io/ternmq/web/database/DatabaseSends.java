@@ -76,7 +76,7 @@ final class DatabaseSends {
                 });
     }
 
-    /** Chooses as the Java API does, so that a key has one partition for all clients. */
+    /** Chooses the partition as the Java API does, so that all clients map a key to the same partition. */
     private Partition choose(Send send, Message first, List<Partition> partitions) {
         if (send.partition() == Send.ANY_PARTITION) {
             if (selectors.size() >= TURNS_MAX) {
@@ -121,7 +121,7 @@ final class DatabaseSends {
         return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
     }
 
-    /** Sets a system property, or adds any other to {@code userProperties}. */
+    /** Sets the property as a system property if it is one, and otherwise adds it to {@code userProperties}. */
     private static Message with(Message message, String name, String value, Map<String, String> userProperties) {
         return switch (name) {
             case PropertyNames.UNIQUE_KEY -> value.isEmpty() ? message : message.id(value);

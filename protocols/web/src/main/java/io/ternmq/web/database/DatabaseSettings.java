@@ -24,9 +24,9 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users and alerts in the database, with a copy in memory. What {@link #change} edits is one entry, so that a
- * compare-and-set makes it atomic across servers; each other setting is an entry of its own. Thread-safe; all methods
- * but {@link #catalog} and {@link #committed} block.
+ * Users and alerts in the database, cached in memory. The data that {@link #change} edits is stored as one entry, so
+ * that a compare-and-set updates it atomically across servers; every other setting has its own entry. Thread-safe; all
+ * methods except {@link #catalog} and {@link #committed} block.
  */
 final class DatabaseSettings implements SettingStore {
 

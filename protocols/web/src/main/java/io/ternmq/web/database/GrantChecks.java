@@ -19,14 +19,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks grants for the operations that are open to applications. A broker does so in each operation, but the
- * database's admin knows no users. An operation that is not listed here needs a role.
+ * Checks grants for the admin operations that applications may call. A broker checks them itself, but the database
+ * engine has no users. An operation that is not listed here needs a role.
  */
 final class GrantChecks {
 
     private GrantChecks() {}
 
-    /** Executes the call if the principal may, and omits from the result what it may not view. */
+    /** Executes the call if the principal is authorized, and filters the result by its view rights. */
     static @Nullable Object invoke(Principal who, AdminCall call, AdminAreas target) {
         if (call.operation().requiredRole() != Role.APPLICATION) {
             return call.applyTo(target);

@@ -41,7 +41,7 @@ final class HttpMembers implements AutoCloseable {
     private final EpochClock clock;
     private final Map<Terms, Membership> joined = new HashMap<>();
 
-    /** @param groupId tells the group from a deleted one of the same name */
+    /** @param groupId distinguishes the group from a deleted one of the same name */
     record Terms(String group, String topic, Filter filter, boolean ordered, int groupId) {}
 
     /** Its mutable fields are guarded by the enclosing object. */
@@ -92,7 +92,7 @@ final class HttpMembers implements AutoCloseable {
     }
 
     private Membership join(Terms terms) {
-        // The members of a group must agree on the filter, so one that nobody uses makes way.
+        // A group's members must use the same filter, so an idle membership with another filter is closed.
         Map.copyOf(joined).forEach((other, membership) -> {
             if (other.group.equals(terms.group) && other.topic.equals(terms.topic) && membership.receives == 0) {
                 leave(other, membership);
@@ -127,7 +127,10 @@ final class HttpMembers implements AutoCloseable {
         }
     }
 
-    /** Applies what other servers have settled, charges the prefetched messages, and leaves groups. Does not block. */
+    /**
+     * Applies other servers' settlements, charges prefetched messages to the budget, and leaves idle groups. Does not
+     * block.
+     */
     synchronized void maintain() {
         Map.copyOf(joined).forEach((terms, membership) -> {
             if (!membership.isSyncing && membership.member.isDone()) {
@@ -151,7 +154,7 @@ final class HttpMembers implements AutoCloseable {
             return;
         }
         membership.charge.resize(MEMBER_BYTES + held.bytes());
-        // The last member stays for open leases, because only a member advances the group's offsets.
+        // The last member stays while leases are unacknowledged, because only a member advances the group's offsets.
         boolean isNeeded =
                 held.hasOpenLeases() && membership.member.join().members().size() == 1;
         if (membership.receives == 0 && clock.time() - membership.usedMs >= IDLE_MS_MAX && !isNeeded) {

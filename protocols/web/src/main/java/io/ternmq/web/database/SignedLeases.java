@@ -44,7 +44,7 @@ final class SignedLeases {
         return sign(fields);
     }
 
-    /** Rejects a text that {@link #format} has not returned. */
+    /** Parses a lease; rejects any text that {@link #format} did not produce. */
     DetachedLeases.Id parse(String text) {
         String encoded = text.substring(0, Math.max(0, text.indexOf('.')));
         if (!MessageDigest.isEqual(

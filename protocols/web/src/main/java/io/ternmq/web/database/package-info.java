@@ -1,4 +1,4 @@
-/** Gives a queue in a database what a server has around its queue: users, audit log, alerts, and messaging for HTTP. */
+/** Adds a server's features to a queue in a database: users, audit log, alerts, and messaging over HTTP. */
 @NullMarked
 package io.ternmq.web.database;
 

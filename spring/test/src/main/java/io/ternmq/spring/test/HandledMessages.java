@@ -26,7 +26,7 @@ public final class HandledMessages implements ConsumeInterceptor {
     /** Each running listener holds one permit. */
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
 
-    /** Numbers the tests, so that a call that outlasts its test is not reported to the next. */
+    /** The current test's number, so that a call that outlasts its test is not reported to the next test. */
     private final AtomicInteger test = new AtomicInteger();
 
     HandledMessages() {}

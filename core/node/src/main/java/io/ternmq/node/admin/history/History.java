@@ -85,7 +85,6 @@ public final class History {
         this.coarseFromMs = lastMs;
     }
 
-    /** Takes a sample and stores it. */
     public synchronized void sample(Broker broker, AdminService adminService) {
         if (lags.size() <= LAGS_EACH_TIME_MAX || round % ROUNDS_BETWEEN_LAGS == 0) {
             lags = adminService.backlog().recent().lags();
@@ -99,7 +98,7 @@ public final class History {
         lastMs = nowMs;
     }
 
-    /** Takes a sample of a queue that reports only rates, which stand in for the counts since the last sample. */
+    /** Samples a queue that reports only rates. The counts since the last sample are estimated from them. */
     public void sampleRates(AdminAreas queue) {
         Page.Request all = Page.Request.first(Page.LIMIT_MAX);
         MonitorAdmin.Stats stats = queue.monitor().stats();

@@ -152,7 +152,6 @@ final class HistoryFile {
         validBytes += length;
     }
 
-    /** Receives the records of a file. */
     interface Sink {
         /** Names the next column. */
         void column(String name);

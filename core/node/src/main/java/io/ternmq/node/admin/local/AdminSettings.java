@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * What administration needs to know about its node.
+ * The node configuration that the admin operations need.
  *
  * @param shardDirectory returns a shard's data directory, by shard number
  * @param reserveBytes sends are rejected when the data disk has less free space than this

@@ -8,7 +8,7 @@ import io.ternmq.node.Node;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where the MQTT server of the metadata shard's leader offers its administration. Thread-safe. */
+/** Holds the admin interface of the MQTT server, which runs at the metadata shard's leader. Thread-safe. */
 public final class ShardMqtt {
     private volatile @Nullable Running running;
 

@@ -106,7 +106,10 @@ final class AllTopics implements TopicAdmin {
                 && attributes.keySet().stream().anyMatch(TopicRetention::isAttribute);
     }
 
-    /** Each shard defines its dead-letter topics itself, and must have the retention before its first dead letter. */
+    /**
+     * Applies the change to every shard. Dead-letter topics are not replicated, and each shard needs the retention
+     * setting before its first dead letter.
+     */
     private TopicView putEverywhere(String name, Change change) {
         Change whole = new Change(
                 Objects.requireNonNullElse(change.partitions(), 1),

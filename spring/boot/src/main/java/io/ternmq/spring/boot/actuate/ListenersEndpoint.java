@@ -33,13 +33,10 @@ public final class ListenersEndpoint {
 
     /** An operation on a listener. */
     public enum Action {
-        /** Starts consuming. */
         START,
         /** Stops consuming and leaves the group. */
         STOP,
-        /** Suspends receiving. */
         PAUSE,
-        /** Resumes receiving. */
         RESUME,
         /** Retries the unresolved dead letters of the listener's group, for that group only. */
         RETRY
@@ -101,7 +98,6 @@ public final class ListenersEndpoint {
             @Nullable String failure,
             boolean resolved) {}
 
-    /** Returns the states of all listeners. */
     @ReadOperation
     public Listeners listeners() {
         return new Listeners(registry.listeners().stream().map(this::describe).toList());

@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Properties of the console inside the application.
  *
  * @param enabled Whether to serve the console and REST API of the default queue. Needs io.ternmq:ternmq-web.
- * @param host Address to listen on. Beyond loopback, every request needs the token or a user's login.
+ * @param host Address to listen on. Unless it is loopback, every request needs the token or a user's login.
  * @param port Port to listen on; 0 for any free one.
  * @param token Secret of at least 16 characters that gives full access. If set, loopback needs a login too. By default
  *     generated in the file http-token when the console listens beyond loopback.
