@@ -9,6 +9,7 @@ import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.KafkaBench;
 import io.ternmq.bench.compare.ManyQueuesBench;
 import io.ternmq.bench.compare.MqttBench;
+import io.ternmq.bench.compare.NodeBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.TimersBench;
 import io.ternmq.bench.engine.AppendBench;
@@ -33,7 +34,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, node, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -64,6 +65,7 @@ public final class BenchMain {
         return switch (tool) {
             case "compare" -> new ComparisonBench(options, System.out).run();
             case "cluster" -> new ClusterBench(options, System.out).run();
+            case "node" -> new NodeBench(options, System.out).run();
             case "clients" -> new ClientsBench(options, System.out).run();
             case "access" -> new AccessBench(options, System.out).run();
             case "kafka" -> new KafkaBench(options, System.out).run();

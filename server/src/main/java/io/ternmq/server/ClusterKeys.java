@@ -2,6 +2,7 @@ package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -12,9 +13,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +32,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
     private final SecretKeyFile file;
     private final boolean isEncrypted;
     private final Nodes nodes;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread created = new Thread(work, "tern-key-check");
-        created.setDaemon(true);
-        return created;
-    });
+    private final PeerPoller rounds = new PeerPoller("tern-key-check", null, CHECK_MS);
     private volatile @Nullable String peerProblem;
     private boolean loggedOwnProblem;
 
@@ -72,7 +66,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
 
     /** Checks periodically from now on, since nodes are added and replaced. */
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
+        rounds.start(this::check, CHECK_MS);
     }
 
     @Override
@@ -159,7 +153,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
             }
             loggedOwnProblem = inUse != null && !isValid;
             peerProblem = isValid ? checkOthers(key) : null;
-        } catch (RuntimeException e) { // an uncaught exception would cancel the periodic check
+        } catch (RuntimeException e) {
             LOG.warn("The key file could not be checked: {}", e.getMessage());
         }
     }
@@ -183,6 +177,6 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
      */
     @Override
     public void close() {
-        thread.shutdown();
+        rounds.close();
     }
 }

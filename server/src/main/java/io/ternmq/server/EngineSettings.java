@@ -43,7 +43,10 @@ final class EngineSettings {
     /** @param newLogId the id to use if a new log is created */
     static ShardSettings shard(ServerConfig serverConfig, long newLogId) {
         ShardSettings shard = shard(serverConfig);
-        return shard.withLog(shard.log().withNewLogId(newLogId));
+        LogSettings log = shard.log();
+        // No zero-filling: producers wait for the Raft log, never for an fsync of this one.
+        return shard.withLog(
+                log.withSizes(log.segmentBytes(), 0, log.entryBytes()).withNewLogId(newLogId));
     }
 
     static ShardSettings shard(ServerConfig serverConfig) {

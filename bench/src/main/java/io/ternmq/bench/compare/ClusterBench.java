@@ -33,7 +33,7 @@ public final class ClusterBench {
         this.out = out;
         Path work = options.directory("work");
         tool = new Tool(work);
-        tern = new TernMqCluster(options.directory("tern"), work);
+        tern = new TernMqCluster(options.directory("tern"), work, 1);
         rocketMq = new RocketMqCluster(options.directory("rocketmq"), work);
         load = List.of(
                 "--threads", options.text("threads", "64"),

@@ -65,7 +65,7 @@ public final class KafkaBench {
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         var single = new TernMq(tern, work);
-        var cluster = new TernMqCluster(tern, work);
+        var cluster = new TernMqCluster(tern, work, 1);
         String nodes = " --address tern://" + cluster.address().replace(';', ',');
         for (int run = 0; run < runs; run++) {
             measure("kafka", () -> kafka.start(Flush.ASYNC), "", messages);

@@ -11,8 +11,9 @@ import java.util.Map;
  *
  * @param distributionDirectory holds {@code bin/tern}
  * @param workDirectory for data and logs
+ * @param shards the number of shards
  */
-record TernMqCluster(Path distributionDirectory, Path workDirectory) implements ClusterContender {
+record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards) implements ClusterContender {
     private static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);
 
     @Override
@@ -41,6 +42,7 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory) implements 
                     List.of(distributionDirectory.resolve("bin/tern").toString(), "server"));
             command.addAll(List.of("--data", data.resolve("n" + port).toString(), "--port", Integer.toString(port)));
             command.addAll(List.of("--cluster", String.join(",", addresses())));
+            command.addAll(List.of("--set", "cluster.shards=" + shards));
             servers.start("ternmq-" + port, command, Map.of(), port);
         }
         return servers;

@@ -63,7 +63,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private final ClusterSettings settings;
     private final NodeState state;
-    private final RatisNode ratis = new RatisNode(this::builder);
+    private final RatisNode ratis;
     private final Replica replica;
     private final LocalReplica local;
     private final ShardReads reads;
@@ -82,6 +82,7 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         this.settings = settings;
+        this.ratis = new RatisNode(this::builder, settings.shard().number() == 0);
         this.state = new NodeState(settings.shard().layout());
         var membership = new LocalMembership(settings.directory(), settings.own());
         NodeStartup.deleteLeftovers(settings, membership.find());

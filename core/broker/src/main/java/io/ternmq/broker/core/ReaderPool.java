@@ -16,23 +16,34 @@ public final class ReaderPool implements Readers {
 
     private final BlockingQueue<ReadTask> tasks = new ArrayBlockingQueue<>(WAITING_MAX);
     private final List<Thread> threads = new ArrayList<>();
+    private final int threadCount;
+    private volatile boolean started;
     private volatile boolean closed;
 
+    /** Creates the pool. Its threads start with the first task. */
     public ReaderPool() {
         this(THREADS);
     }
 
     public ReaderPool(int threadCount) {
-        for (int i = 0; i < threadCount; i++) {
+        this.threadCount = threadCount;
+    }
+
+    private synchronized void start() {
+        for (int i = threads.size(); i < threadCount && !closed; i++) {
             Thread thread = new Thread(this::work, "tern-reader-" + i);
             thread.setDaemon(true);
-            threads.add(thread);
             thread.start();
+            threads.add(thread);
         }
+        started = true;
     }
 
     @Override
     public boolean submit(ReadTask task) {
+        if (!started) {
+            start();
+        }
         return !closed && tasks.offer(task);
     }
 
@@ -52,7 +63,9 @@ public final class ReaderPool implements Readers {
      */
     @Override
     public void close() {
-        closed = true;
+        synchronized (this) { // no thread starts afterwards
+            closed = true;
+        }
         tasks.clear();
         threads.forEach(sleeper -> tasks.add(nothing -> {}));
         for (Thread thread : threads) {

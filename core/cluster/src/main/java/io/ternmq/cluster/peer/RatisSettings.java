@@ -23,10 +23,22 @@ public final class RatisSettings {
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(PART_BYTES_MAX + 64 * 1024);
 
     private static final long SEGMENT_BYTES_MIN = ENTRY_MAX.getSize() + 64 * 1024;
-    private static final long SEGMENT_BYTES_MAX = 8L << 20;
+    private static final long SEGMENT_BYTES_MAX = 4L << 20;
     private static final int HEAP_PER_SEGMENT = 24;
 
+    /**
+     * Preallocated zeros spare small entries an fsync of the file's metadata, but reach the disk before the entries do.
+     * An entry of this size or more is written only once.
+     */
+    private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("256KB");
+
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
+
+    /** The largest entry crosses the network without waiting for a window update. */
+    private static final SizeInBytes FLOW_CONTROL_WINDOW = SizeInBytes.valueOf(2 * ENTRY_MAX.getSize());
+
+    private static final String EVENT_LOOPS = "org.apache.ratis.thirdparty.io.netty.eventLoopThreads";
+    private static final int CORES_PER_EVENT_LOOP = 2;
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
     /** Each snapshot purges the Raft entries that {@code RaftLogRetention} does not retain. */
@@ -46,6 +58,10 @@ public final class RatisSettings {
 
     static {
         GRPC.setLevel(Level.SEVERE);
+        if (System.getProperty(EVENT_LOOPS) == null) { // the default is one for each core
+            int count = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_EVENT_LOOP);
+            System.setProperty(EVENT_LOOPS, Integer.toString(count));
+        }
     }
 
     private RatisSettings() {}
@@ -58,7 +74,7 @@ public final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         elections(properties, electionTimeoutMs);
         log(properties, SizeInBytes.valueOf(segmentBytes(heapBytes, shards)));
-        threads(properties);
+        GrpcConfigKeys.setFlowControlWindow(properties, FLOW_CONTROL_WINDOW);
         return properties;
     }
 
@@ -95,7 +111,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, segment);
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(segment.getSize() / 2));
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, segment);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
@@ -119,12 +135,5 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
-    }
-
-    private static void threads(RaftProperties properties) {
-        GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 4);
-        // This pool only passes proposals and peer requests on to other threads, so one thread is enough. If
-        // unbounded, it would keep an extra thread each time a proposal and a peer request arrive together.
-        RaftServerConfigKeys.ThreadPool.setClientSize(properties, 1);
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.cluster.raft;
 
 import io.ternmq.cluster.peer.PeerService;
+import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
@@ -71,6 +72,7 @@ public final class LogStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
+        RatisThreads.beforeStart(server.getDivision(groupId));
         getLifeCycle().startAndTransition(this::startAfterSnapshot);
     }
 
@@ -121,7 +123,7 @@ public final class LogStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
-        byte[] frame = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        byte[] frame = BackingArray.of(entry.getStateMachineLogEntry().getLogData());
         try {
             replica.applied(entry.getTerm(), entry.getIndex(), frame);
         } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.ternmq.cluster.raft;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.RatisThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,10 +49,13 @@ public final class RatisNode {
 
     private final ClientId clientId = ClientId.randomId();
     private final Servers servers;
+    private final boolean monitorsPauses;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable RaftGroupId groupId;
 
-    public RatisNode(Servers servers) {
+    /** @param monitorsPauses whether to log pauses of the JVM, which takes a thread; one shard of a node suffices */
+    public RatisNode(Servers servers, boolean monitorsPauses) {
+        this.monitorsPauses = monitorsPauses;
         this.servers = servers;
     }
 
@@ -73,12 +77,17 @@ public final class RatisNode {
         groupId = group.getGroupId();
         RaftGroup initial = group.getPeer(id) == null ? RaftGroup.valueOf(group.getGroupId()) : group;
         start(servers.builder(id).setGroup(initial).setOption(StartupOption.RECOVER));
+        RatisThreads.afterStart(division());
     }
 
     private void start(RaftServer.Builder builder) throws IOException {
         RaftServer built = builder.build();
         server = built;
+        RatisThreads.beforeStart(built);
         built.start();
+        if (!monitorsPauses) {
+            RatisThreads.stopPauseMonitor(built);
+        }
     }
 
     /** Bootstraps the Raft group on a server that is already listening. */
@@ -90,6 +99,7 @@ public final class RatisNode {
         if (!reply.isSuccess()) {
             throw new IOException("cluster bootstrap failed: " + reply.getException());
         }
+        RatisThreads.afterStart(division());
     }
 
     /** Stops the server; it can be started again. */

@@ -116,7 +116,11 @@ public final class Replica implements EntryCommitter {
 
     // ---- Raft callbacks: any thread
 
-    /** Called in commit order for each batch or batch part. */
+    /**
+     * Called in commit order for each batch or batch part.
+     *
+     * @param part shared with the Raft log's cache, so it is never modified
+     */
     public void applied(long term, long index, byte[] part) throws InterruptedException {
         Applied batch;
         try {

@@ -10,12 +10,15 @@ import java.io.IOException;
  */
 public final class AppliedIndexTracker {
     private static final long INTERVAL_MS = 1_000;
+    /** The log is also flushed after this many bytes: a larger burst would delay the fsyncs of the Raft log. */
+    private static final long UNFLUSHED_BYTES_MAX = 4L * 1024 * 1024;
 
     private final AppliedIndexFile file;
     private volatile AppliedIndex written;
     private volatile AppliedIndex flushed;
     private AppliedIndex candidate;
     private long nextMs;
+    private long flushRequestedPosition;
     private long leadPosition;
 
     public AppliedIndexTracker(AppliedIndexFile file) throws IOException {
@@ -58,6 +61,10 @@ public final class AppliedIndexTracker {
     public void persistIfDue(long nowMs, CommitLog log) throws IOException {
         if (candidate.index() > flushed.index() && log.durablePosition() >= candidate.position()) {
             persist(candidate);
+        }
+        if (Math.abs(written.position() - flushRequestedPosition) >= UNFLUSHED_BYTES_MAX) {
+            flushRequestedPosition = written.position();
+            log.fsyncInBackground();
         }
         if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {
             nextMs = nowMs + INTERVAL_MS;

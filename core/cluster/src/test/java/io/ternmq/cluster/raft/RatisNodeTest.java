@@ -88,16 +88,18 @@ class RatisNodeTest {
                 NodeAddress nodeAddress = addresses.get(i);
                 Parameters parameters = new Parameters();
                 PeerRpc.register(Map.of(), new VoteFsync(() -> storedAtFsync.add(fsync(folder, group))), parameters);
-                nodes.add(new RatisNode(id -> RaftServer.newBuilder()
-                        .setServerId(id)
-                        .setParameters(parameters)
-                        .setProperties(RatisSettings.server(
-                                folder.resolve(RaftStorageFiles.DIRECTORY),
-                                nodeAddress.peerAddress(),
-                                SILENT_MS,
-                                Long.MAX_VALUE,
-                                1))
-                        .setStateMachine(new BaseStateMachine())));
+                nodes.add(new RatisNode(
+                        id -> RaftServer.newBuilder()
+                                .setServerId(id)
+                                .setParameters(parameters)
+                                .setProperties(RatisSettings.server(
+                                        folder.resolve(RaftStorageFiles.DIRECTORY),
+                                        nodeAddress.peerAddress(),
+                                        SILENT_MS,
+                                        Long.MAX_VALUE,
+                                        1))
+                                .setStateMachine(new BaseStateMachine()),
+                        true));
                 nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
             }
             String stored;

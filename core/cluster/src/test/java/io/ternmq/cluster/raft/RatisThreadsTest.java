@@ -1,0 +1,141 @@
+package io.ternmq.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.RatisSettings;
+import io.ternmq.cluster.peer.RatisThreads;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs two real Ratis servers, so that an upgrade of Ratis that breaks {@link RatisThreads} is noticed here. */
+class RatisThreadsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String OWN_THREADS =
+            ".*-(FollowerState|LeaderStateImpl|LogAppenderDaemon|SegmentedRaftLogWorker|StateMachineUpdater)";
+    private static final int ENTRY_COUNT = 24;
+    private static final int ENTRY_BYTES = 512 * 1024;
+
+    private final List<RatisNode> nodes = new ArrayList<>();
+    private final List<Recorder> recorders = List.of(new Recorder(), new Recorder());
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() throws IOException {
+        for (RatisNode node : nodes) {
+            node.close();
+        }
+    }
+
+    @Test
+    void entriesOfSeveralSegmentsAreReplicatedInOrderWithoutThePoolsOfRatis() throws Exception {
+        start();
+        for (int i = 0; i < ENTRY_COUNT; i++) {
+            replicate(i);
+        }
+
+        for (Recorder recorder : recorders) {
+            await().atMost(PATIENCE).until(() -> recorder.applied.contains(ENTRY_COUNT - 1));
+            assertThat(recorder.applied.stream().distinct())
+                    .containsExactlyElementsOf(
+                            IntStream.range(0, ENTRY_COUNT).boxed().toList());
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .extracting(Thread::getName)
+                        .noneMatch(name -> name.matches("timer[1-9]"))
+                        .filteredOn(name -> name.startsWith("shared"))
+                        .isNotEmpty()
+                        .allMatch(name -> name.matches(OWN_THREADS)));
+    }
+
+    /** Repeats the proposal if an election intervenes, so an entry may be applied twice. */
+    private void replicate(int number) {
+        byte[] entry = ByteBuffer.allocate(ENTRY_BYTES).putInt(number).array();
+        var failed = new AtomicBoolean(true);
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> {
+            for (RatisNode node : nodes) {
+                if (node.division().getInfo().isLeaderReady() && failed.getAndSet(false)) {
+                    node.propose(entry, () -> failed.set(true));
+                }
+            }
+            return recorders.stream().anyMatch(recorder -> recorder.applied.contains(number));
+        });
+    }
+
+    /** Starts one node with its group, and adds the group to the other while it listens. */
+    private void start() throws IOException {
+        List<NodeAddress> addresses = new ArrayList<>();
+        try (var one = new ServerSocket(0);
+                var other = new ServerSocket(0)) {
+            addresses.add(new NodeAddress("127.0.0.1", one.getLocalPort()).clientAddress());
+            addresses.add(new NodeAddress("127.0.0.1", other.getLocalPort()).clientAddress());
+        }
+        RaftGroup group = RaftGroup.valueOf(
+                RaftGroupId.randomId(),
+                NodeMembership.peer("shared0", addresses.get(0)),
+                NodeMembership.peer("shared1", addresses.get(1)));
+        for (int i = 0; i < 2; i++) {
+            var properties = RatisSettings.server(
+                    directory.resolve("n" + i), addresses.get(i).peerAddress(), 1_000, Long.MAX_VALUE, 1);
+            var parameters = new Parameters();
+            PeerRpc.register(Map.of(), new VoteFsync(() -> {}), parameters);
+            Recorder recorder = recorders.get(i);
+            nodes.add(new RatisNode(
+                    id -> RaftServer.newBuilder()
+                            .setServerId(id)
+                            .setParameters(parameters)
+                            .setProperties(properties)
+                            .setStateMachine(recorder),
+                    false));
+        }
+        nodes.get(0).listen(RaftPeerId.valueOf("shared0"));
+        nodes.get(1).serve(RaftPeerId.valueOf("shared1"), group);
+        nodes.get(0).bootstrap(group);
+    }
+
+    private static final class Recorder extends BaseStateMachine {
+        final List<Integer> applied = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+            super.initialize(server, groupId, storage);
+            RatisThreads.beforeStart(server.getDivision(groupId));
+        }
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            byte[] entry = BackingArray.of(
+                    transaction.getLogEntry().getStateMachineLogEntry().getLogData());
+            applied.add(ByteBuffer.wrap(entry).getInt());
+            return super.applyTransaction(transaction);
+        }
+    }
+}
