@@ -48,8 +48,10 @@ final class ShardLoop {
     /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
     private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Mailbox polling interval during group commit on a slow disk, where spinning would occupy a core. */
-    private static final long GROUP_COMMIT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+    /** Mailbox polls per commit duration while a slow commit gathers producers; spinning would occupy a core. */
+    private static final int GROUP_COMMIT_POLLS = 20;
+
+    private static final long GROUP_COMMIT_PAUSE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final boolean syncFlush;
     private final boolean earlyAck;
@@ -413,7 +415,7 @@ final class ShardLoop {
     @SuppressWarnings("ThreadPriorityCheck") // the awaited producers may need this core
     private void pause() {
         if (groupCommit.lastNanos() > FAST_FSYNC_NANOS) {
-            LockSupport.parkNanos(GROUP_COMMIT_PAUSE_NANOS);
+            LockSupport.parkNanos(Math.min(groupCommit.lastNanos() / GROUP_COMMIT_POLLS, GROUP_COMMIT_PAUSE_NANOS_MAX));
         } else {
             Thread.yield();
         }

@@ -58,10 +58,8 @@ public final class RatisSettings {
 
     static {
         GRPC.setLevel(Level.SEVERE);
-        if (System.getProperty(EVENT_LOOPS) == null) { // the default is one for each core
-            int count = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_EVENT_LOOP);
-            System.setProperty(EVENT_LOOPS, Integer.toString(count));
-        }
+        int eventLoops = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_EVENT_LOOP);
+        System.getProperties().putIfAbsent(EVENT_LOOPS, Integer.toString(eventLoops));
     }
 
     private RatisSettings() {}
