@@ -64,6 +64,16 @@ final class ServerGroupMember implements GroupMember {
     }
 
     @Override
+    public void ack(LeasedMessage lease, AckListener listener) {
+        popClient.ack(lease, listener);
+    }
+
+    @Override
+    public int receiveMax() {
+        return PopClient.RECEIVE_MAX;
+    }
+
+    @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         return popClient.extend(lease, invisible);
     }

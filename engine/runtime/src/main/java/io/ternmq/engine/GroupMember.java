@@ -29,17 +29,40 @@ public interface GroupMember extends AutoCloseable {
      * The parameters of a receive.
      *
      * @param topic one of the member's topics
-     * @param countMax 1 to {@link #RECEIVE_MAX}; an engine may return fewer
+     * @param countMax 1 to {@link #receiveMax}; an engine may return fewer
      * @param invisible the lease duration
      * @param waitAtMost how long to wait for the first message
      */
     record LeaseRequest(String topic, int countMax, Duration invisible, Duration waitAtMost) {}
 
-    /** The maximum number of messages per receive. */
+    /** The number of messages per receive that every engine accepts. */
     int RECEIVE_MAX = 256;
+
+    /** Returns the maximum number of messages per receive. */
+    default int receiveMax() {
+        return RECEIVE_MAX;
+    }
 
     /** Acknowledges a message. Fails with {@link io.ternmq.LeaseLostException} if the lease has expired. */
     CompletableFuture<Void> ack(LeasedMessage lease);
+
+    /** Like {@link #ack(LeasedMessage)}, without the cost of a future for each message. */
+    default void ack(LeasedMessage lease, AckListener listener) {
+        CompletableFuture<Void> unused = ack(lease).whenComplete((nothing, failure) -> {
+            if (failure == null) {
+                listener.onAcknowledged();
+            } else {
+                listener.onAckFailed(failure);
+            }
+        });
+    }
+
+    /** Receives the outcome of an acknowledgement, once and on any thread. Must not block. */
+    interface AckListener {
+        default void onAcknowledged() {}
+
+        void onAckFailed(Throwable failure);
+    }
 
     /**
      * Extends a lease.

@@ -64,6 +64,44 @@ class PopTest {
     private static final char RETRY_MARK = '1';
 
     @Test
+    void aBulkRequestGetsMoreMessagesAndIsToldOfRetriesInsteadOfOffsets() {
+        for (int i = 0; i < 600; i++) {
+            send(0, "m");
+        }
+        Map<String, Object> fields = billing.fields("orders");
+        fields.put("maxMsgNums", 100_000);
+        assertThat(billing.take(fields)).hasSize(256);
+        fields.put("bulk", true);
+
+        RemotingFrame answer = client.ask(RequestCode.POP_MESSAGE, fields);
+
+        assertThat(LeasesOverTheWire.held(answer, "orders")).hasSize(600 - 256);
+        assertThat(answer.get("hasRetries")).isEqualTo("false");
+        assertThat(answer.get("msgOffsetInfo")).isNull();
+    }
+
+    @Test
+    void aBulkResponseSaysThatItHasRetries() {
+        send(0, "a");
+        Map<String, Object> nack = billing.leaseFields(billing.take("orders").get(0));
+        nack.put("invisibleTime", 120_000);
+        nack.put("maxReconsumeTimes", 0);
+        assertDone(client.ask(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, nack));
+        Map<String, Object> fields = billing.fields("orders");
+        fields.put("bulk", true);
+
+        RemotingFrame answer = await().until(
+                        () -> {
+                            broker.clock.advance(60_000);
+                            return client.ask(RequestCode.POP_MESSAGE, fields);
+                        },
+                        each -> each.code() == ResponseCode.SUCCESS);
+
+        assertThat(answer.get("hasRetries")).isEqualTo("true");
+        assertThat(LeasesOverTheWire.held(answer, "orders").get(0).mark()).isEqualTo(RETRY_MARK);
+    }
+
+    @Test
     void messagesOfAllQueuesAreHandedOutOnceAndAcknowledged() {
         send(0, "a", "b");
         send(3, "c");

@@ -202,7 +202,7 @@ final class ReceiveJob {
         boolean completed = false;
         try {
             response.setPopTime(poll.popTimeMs());
-            List<DeliveryPlan> deliveries = read(poll, response.begin(request.bytesMax() / 16, onEventLoop), scratch);
+            List<DeliveryPlan> deliveries = read(poll, response.begin((int) poll.leasedBytes(), onEventLoop), scratch);
             completed = true;
             return response.needsReaderThread() ? () -> readOnReaderThread(poll) : () -> deliver(poll, deliveries);
         } finally {

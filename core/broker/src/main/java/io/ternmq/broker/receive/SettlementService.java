@@ -11,9 +11,7 @@ import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.Leases;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Acknowledges, extends, retries, releases and dead-letters leased messages. Thread-safe. */
@@ -121,8 +119,7 @@ public final class SettlementService {
         void countDown() {
             remaining--;
             if (remaining == 0) {
-                callback.onSuccess(
-                        Arrays.stream(settled).map(Objects::requireNonNull).toList());
+                callback.onSuccess(List.of(settled));
             }
         }
     }

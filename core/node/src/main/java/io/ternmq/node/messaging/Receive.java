@@ -18,6 +18,11 @@ public final class Receive {
     public static final long LEASE_MS_MAX = 12 * 3_600_000L;
     public static final int LANE_CHARS_MAX = LaneMember.LANE_CHARS_MAX;
 
+    private static final int BULK_COUNT_MAX = 2_048;
+
+    /** A little less than makes a connection unwritable, so that one response does not hold up the next. */
+    private static final int BULK_BYTES_MAX = 480 << 10;
+
     private final Profile profile;
     private final String group;
     private final TopicSubscription subscription;
@@ -27,6 +32,7 @@ public final class Receive {
 
     // for a ShardSession only
     private int partition = ANY_PARTITION;
+    private int bytesMax;
     private boolean ordered;
     private boolean fromLatest;
     private LaneMember lane = LaneMember.BASE;
@@ -42,6 +48,7 @@ public final class Receive {
         this.profile = profile;
         this.group = group;
         this.subscription = subscription;
+        this.bytesMax = profile.leaseBytesMax;
     }
 
     /** Asks for one message, without waiting. */
@@ -51,6 +58,13 @@ public final class Receive {
 
     public Receive count(int requested) {
         count = Math.max(1, Math.min(requested, profile.leaseCountMax));
+        return this;
+    }
+
+    /** Like {@link #count}, with higher limits than the profile's, for a client that is draining a backlog. */
+    public Receive bulk(int requested) {
+        count = Math.max(1, Math.min(requested, BULK_COUNT_MAX));
+        bytesMax = BULK_BYTES_MAX;
         return this;
     }
 
@@ -181,7 +195,7 @@ public final class Receive {
                 withRetries,
                 profile.start == Profile.Start.REQUEST ? fromLatest : profile.start == Profile.Start.LATEST,
                 count,
-                profile.leaseBytesMax,
+                bytesMax,
                 leaseMs,
                 waitMs,
                 lane,

@@ -37,6 +37,7 @@ public abstract class AcquireLeases extends LeasePoll {
     private final Options options;
     private long popTimeMs;
     private long remainingCount;
+    private long leasedBytes;
     private List<LeasedMessages> leased = List.of();
 
     /** @param leases the leases of the target shard */
@@ -54,6 +55,11 @@ public abstract class AcquireLeases extends LeasePoll {
         return leased;
     }
 
+    /** Returns the total size of the leased records. */
+    public final long leasedBytes() {
+        return leasedBytes;
+    }
+
     /** Returns the pop time in epoch milliseconds, which with queue and offset identifies each lease. */
     public final long popTimeMs() {
         return popTimeMs;
@@ -69,7 +75,8 @@ public abstract class AcquireLeases extends LeasePoll {
         return selector.receive(this, topic, decision);
     }
 
-    final void onDelivered(List<LeasedMessages> messages, long timeMs, long remaining) {
+    final void onDelivered(List<LeasedMessages> messages, long bytes, long timeMs, long remaining) {
+        leasedBytes = bytes;
         leased = messages;
         popTimeMs = timeMs;
         remainingCount = remaining;

@@ -1,41 +1,97 @@
 package io.ternmq.shard.lease;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Accumulates the messages selected for one request. Shard thread only. */
 final class DeliveryBatch {
     private final int countMax;
     private final int bytesMax;
-    private final List<MessageLease> leases = new ArrayList<>();
+    private final boolean allowsRanges;
+    private final Map<QueueLeases, OfQueue> byQueue = new LinkedHashMap<>();
+    private int count;
     private long bytes;
     private long popTimeMs;
     private boolean hasMore;
 
+    /** The selected messages of one queue. The offsets in the ranges ascend, and follow those of the leases. */
+    record OfQueue(QueueLeases queue, List<MessageLease> leases, List<LeaseRange> ranges) {
+        LeasedMessages toLeasedMessages() {
+            leases.sort(Comparator.comparingLong(MessageLease::offset));
+            int count = leases.size();
+            for (LeaseRange range : ranges) {
+                count += range.count();
+            }
+            long[] offsets = new long[count];
+            int[] attempts = new int[count];
+            int index = 0;
+            for (MessageLease messageLease : leases) {
+                offsets[index] = messageLease.offset();
+                attempts[index++] = messageLease.attempts();
+            }
+            Arrays.fill(attempts, index, count, 1);
+            for (LeaseRange range : ranges) {
+                index = range.copyOffsets(offsets, index);
+            }
+            return new LeasedMessages(queue.topic().name(), queue.queueId(), queue.queueNo(), offsets, attempts);
+        }
+    }
+
     /** @param popTimeMinMs the earliest pop time that these leases may have */
-    DeliveryBatch(AcquireLeases.Options options, long popTimeMinMs) {
+    DeliveryBatch(AcquireLeases request, long popTimeMinMs) {
+        AcquireLeases.Options options = request.options();
         this.countMax = options.countMax();
         this.bytesMax = options.bytesMax();
         this.popTimeMs = popTimeMinMs;
+        this.allowsRanges = options.renewal() == null
+                && options.attemptId() == null
+                && options.invisibleMs() <= LeaseJournal.INVISIBLE_MS_MAX
+                && request.membership() == null;
+    }
+
+    /** Returns whether the request's leases are plain: not renewed, cached, recorded one by one or held in a lane. */
+    boolean allowsRanges() {
+        return allowsRanges;
     }
 
     boolean isFull() {
-        return leases.size() >= countMax || bytes >= bytesMax;
+        return count >= countMax || bytes >= bytesMax;
     }
 
     boolean isEmpty() {
-        return leases.isEmpty();
+        return count == 0;
     }
 
     /** Returns whether a message of that size fits; the first message always does. */
     boolean fits(int sizeBytes) {
-        return leases.isEmpty() || bytes + sizeBytes <= bytesMax;
+        return count == 0 || bytes + sizeBytes <= bytesMax;
     }
 
     void add(MessageLease messageLease, int sizeBytes) {
-        leases.add(messageLease);
-        bytes += sizeBytes;
+        of(messageLease.queue()).leases.add(messageLease);
+        count(sizeBytes);
         popTimeMs = Math.max(popTimeMs, messageLease.popTimeMs() + 1);
+    }
+
+    /** Adds an empty range. Each message that joins it must be {@link #count counted}. */
+    LeaseRange addRange(QueueLeases queue, long baseOffset) {
+        LeaseRange range = new LeaseRange(queue, baseOffset);
+        of(queue).ranges.add(range);
+        return range;
+    }
+
+    void count(int sizeBytes) {
+        count++;
+        bytes += sizeBytes;
+    }
+
+    private OfQueue of(QueueLeases queue) {
+        return byQueue.computeIfAbsent(queue, key -> new OfQueue(key, new ArrayList<>(), new ArrayList<>()));
     }
 
     /** Records that the search stopped early. */
@@ -47,8 +103,22 @@ final class DeliveryBatch {
         return !hasMore;
     }
 
-    List<MessageLease> leases() {
-        return leases;
+    long bytes() {
+        return bytes;
+    }
+
+    Collection<OfQueue> queues() {
+        return byQueue.values();
+    }
+
+    /** Returns a lease for every message, which dissolves the ranges. */
+    List<MessageLease> toLeases() {
+        List<MessageLease> all = new ArrayList<>(count);
+        for (OfQueue each : byQueue.values()) {
+            all.addAll(each.leases);
+            each.ranges.forEach(range -> all.addAll(each.queue.split(range)));
+        }
+        return all;
     }
 
     /**

@@ -28,7 +28,7 @@ public record DeliveryPlan(
     public static DeliveryPlan of(LeasedMessages taken) {
         return new DeliveryPlan(
                 taken,
-                new LongArrayList(),
+                new LongArrayList(taken.offsets().length, LongArrayList.DEFAULT_NULL_VALUE),
                 new LongArrayList(),
                 new ArrayList<>(0),
                 new LongArrayList(),

@@ -81,18 +81,20 @@ final class LeaseJournal {
     /**
      * Registers a delivery.
      *
-     * @param leases already in the held state
+     * @param leases those that are not in a range, already in the held state
      * @return the state to persist before responding, or null
      */
     @Nullable
-    QueueLeaseState onDelivered(List<MessageLease> leases, long leaseMs) {
+    QueueLeaseState onDelivered(List<MessageLease> leases, long popTimeMs, long leaseMs) {
         deliveredSinceRecord = true;
         long markedMs = Math.min(leaseMs, INVISIBLE_MS_MAX);
         longestSinceRecordMs = Math.max(longestSinceRecordMs, markedMs);
         boolean isLong = leaseMs > INVISIBLE_MS_MAX;
-        List<InFlightMessage> individual = toRecords(
-                leases.stream().filter(messageLease -> isLong || messageLease.needsImmediatePersist()),
-                leases.get(0).popTimeMs());
+        List<InFlightMessage> individual = leases.isEmpty()
+                ? List.of()
+                : toRecords(
+                        leases.stream().filter(messageLease -> isLong || messageLease.needsImmediatePersist()),
+                        popTimeMs);
         if (queue.nextOffset() <= markOffset && markedMs <= invisibleMs && individual.isEmpty()) {
             return null;
         }

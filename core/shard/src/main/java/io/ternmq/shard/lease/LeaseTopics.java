@@ -65,6 +65,12 @@ final class LeaseTopics {
         return groups.getOrDefault(group, Map.of()).get(topic);
     }
 
+    @Nullable
+    QueueLeases get(QueueRef queue) {
+        TopicLeases topic = get(queue.group(), queue.topic());
+        return topic == null ? null : topic.queue(queue.queueId());
+    }
+
     TopicLeases getOrAdd(String group, String topic) {
         return groups.computeIfAbsent(group, name -> new HashMap<>())
                 .computeIfAbsent(topic, name -> new TopicLeases(leases, inFlight.of(group), group, name));
@@ -334,8 +340,7 @@ final class LeaseTopics {
      * acknowledged, otherwise a failure status.
      */
     LeaseStatus forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, MessageLease> action) {
-        TopicLeases topic = get(handle.queue().group(), handle.queue().topic());
-        QueueLeases queue = topic == null ? null : topic.queue(handle.queue().queueId());
+        QueueLeases queue = get(handle.queue());
         LeaseStatus status = LeaseStatus.DONE;
         for (long offset : handle.offsets()) {
             LeaseStatus leaseStatus = queue == null

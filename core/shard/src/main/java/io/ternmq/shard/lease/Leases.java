@@ -252,8 +252,7 @@ public final class Leases {
         return new StateCommand<>(
                 false,
                 d -> {
-                    TopicLeases topic = topics.get(queue.group(), queue.topic());
-                    QueueLeases leases = topic == null ? null : topic.queue(queue.queueId());
+                    QueueLeases leases = topics.get(queue);
                     MessageLease messageLease = leases == null ? null : leases.lease(offset);
                     return Optional.ofNullable(messageLease).map(MessageLease::view);
                 },
@@ -265,8 +264,7 @@ public final class Leases {
         return new StateCommand<>(
                 false,
                 d -> {
-                    TopicLeases topic = topics.get(queue.group(), queue.topic());
-                    QueueLeases leases = topic == null ? null : topic.queue(queue.queueId());
+                    QueueLeases leases = topics.get(queue);
                     return leases == null ? 0L : leases.nextOffset();
                 },
                 outcome);
@@ -481,6 +479,10 @@ public final class Leases {
     }
 
     private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {
+        QueueLeases leased = topics.get(handle.queue());
+        if (leased != null && leased.acknowledgeRanged(handle)) {
+            return LeaseStatus.DONE;
+        }
         return settle(handle, decision, (queue, messageLease) -> {
             messageLease.heartbeat(decision.nowMs());
             queue.acknowledge(messageLease);

@@ -108,16 +108,17 @@ final class MessageLease implements Deadlines.Timed {
     /**
      * Leases the message to a consumer.
      *
-     * @param request the receive request
+     * @param membership the consumer's membership in a canary lane
      */
-    void deliver(long newPopTimeMs, long newDeadlineMs, AcquireLeases request, Deadlines deadlines) {
+    void deliver(
+            long newPopTimeMs, long newDeadlineMs, @Nullable LaneMembership membership, @Nullable HostAddress address) {
         attempts++;
         restored = false;
         renewal = null;
         popTimeMs = newPopTimeMs;
-        holder = request.membership();
-        holderAddress = request.options().holder();
-        enter(State.HELD, newDeadlineMs, deadlines);
+        holder = membership;
+        holderAddress = address;
+        enter(State.HELD, newDeadlineMs, queue.topic().deadlines());
     }
 
     /** Returns a snapshot for operators. */

@@ -12,9 +12,7 @@ import io.ternmq.shard.record.HandOutMarked;
 import io.ternmq.shard.record.QueueLeaseState;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +42,7 @@ final class MessageSelector {
 
     /** Returns whether any message was delivered. */
     boolean receive(AcquireLeases command, TopicLeases topic, Decision decision) {
-        DeliveryBatch batch = new DeliveryBatch(command.options(), Math.max(decision.nowMs(), topic.popTimeMinMs()));
+        DeliveryBatch batch = new DeliveryBatch(command, Math.max(decision.nowMs(), topic.popTimeMinMs()));
         boolean completed = false;
         try {
             boolean isFound = receive(batch, command, topic, decision);
@@ -52,7 +50,7 @@ final class MessageSelector {
             return isFound;
         } finally {
             if (!completed) { // the request failed: release the selected messages to other consumers
-                batch.leases().forEach(messageLease -> messageLease.queue().release(messageLease));
+                batch.toLeases().forEach(messageLease -> messageLease.queue().release(messageLease));
             }
         }
     }
@@ -77,7 +75,7 @@ final class MessageSelector {
         }
         deliver(batch, command, decision);
         if (attempt != null) {
-            receiveAttemptCache.put(attempt, batch.leases(), batch.popTimeMs(), decision.nowMs());
+            receiveAttemptCache.put(attempt, batch.toLeases(), batch.popTimeMs(), decision.nowMs());
         }
         return true;
     }
@@ -224,42 +222,28 @@ final class MessageSelector {
     }
 
     private void deliver(DeliveryBatch batch, AcquireLeases command, Decision decision) {
-        long deadlineMs = decision.nowMs() + command.options().invisibleMs();
-        Map<QueueLeases, List<MessageLease>> byQueue = new LinkedHashMap<>();
-        for (MessageLease messageLease : batch.leases()) {
-            byQueue.computeIfAbsent(messageLease.queue(), queue -> new ArrayList<>())
-                    .add(messageLease);
-            messageLease.deliver(
-                    batch.popTimeMs(),
-                    deadlineMs,
-                    command,
-                    messageLease.queue().topic().deadlines());
-            if (command.options().renewal() != null) {
-                messageLease.keepAlive(command.options().renewal(), decision.nowMs());
-            }
-        }
-        List<LeasedMessages> leased = new ArrayList<>(byQueue.size());
+        AcquireLeases.Options options = command.options();
+        long deadlineMs = decision.nowMs() + options.invisibleMs();
+        List<LeasedMessages> leased = new ArrayList<>(batch.queues().size());
         long remaining = 0;
-        for (Map.Entry<QueueLeases, List<MessageLease>> entry : byQueue.entrySet()) {
-            QueueLeases queue = entry.getKey();
-            QueueLeaseState mark =
-                    queue.onDelivered(entry.getValue(), command.options().invisibleMs());
+        for (DeliveryBatch.OfQueue selected : batch.queues()) {
+            for (MessageLease messageLease : selected.leases()) {
+                messageLease.deliver(batch.popTimeMs(), deadlineMs, command.membership(), options.holder());
+                if (options.renewal() != null) {
+                    messageLease.keepAlive(options.renewal(), decision.nowMs());
+                }
+            }
+            for (LeaseRange range : selected.ranges()) {
+                range.deliver(batch.popTimeMs(), deadlineMs, options.holder());
+            }
+            QueueLeases queue = selected.queue();
+            QueueLeaseState mark = queue.onDelivered(selected.leases(), batch.popTimeMs(), options.invisibleMs());
             if (mark != null) {
                 decision.append(new HandOutMarked(mark));
             }
-            leased.add(toLeasedMessages(queue, entry.getValue()));
+            leased.add(selected.toLeasedMessages());
             remaining += log.queues().maxOffset(queue.queueNo()) - queue.nextOffset();
         }
-        command.onDelivered(leased, batch.popTimeMs(), remaining);
-    }
-
-    private static LeasedMessages toLeasedMessages(QueueLeases queue, List<MessageLease> leases) {
-        leases.sort(Comparator.comparingLong(MessageLease::offset));
-        return new LeasedMessages(
-                queue.topic().name(),
-                queue.queueId(),
-                queue.queueNo(),
-                leases.stream().mapToLong(MessageLease::offset).toArray(),
-                leases.stream().mapToInt(MessageLease::attempts).toArray());
+        command.onDelivered(leased, batch.bytes(), batch.popTimeMs(), remaining);
     }
 }

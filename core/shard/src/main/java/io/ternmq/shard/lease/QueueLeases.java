@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ final class QueueLeases implements LeasedQueue {
     private final TopicLeases topic;
     private final int queueId;
     private final int queueNo;
-    private final Long2ObjectHashMap<MessageLease> open = new Long2ObjectHashMap<>();
+    private final InFlightLeases open = new InFlightLeases();
     private final ReadyMessages ready = new ReadyMessages();
     private final AudienceRules audiences;
     private final QueueSelection selection;
@@ -33,6 +32,10 @@ final class QueueLeases implements LeasedQueue {
     private @Nullable KeyChains chains;
     private long floorOffset;
     private long nextOffset;
+
+    /** Restored leases may lie beyond the next offset, but all are before this one. */
+    private long restoredEndOffset;
+
     private long lastRequestMs;
     private long lastDeliveryMs;
     private boolean changed;
@@ -77,30 +80,31 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns whether a consumer is processing any of the messages. */
     boolean isBeingProcessed(long nowMs) {
-        return open.values().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
+        return open.all().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
     }
 
     /** Returns whether any message was delivered since the given time, or any message is in the delayed state. */
     boolean isActiveSince(long sinceMs) {
         return lastDeliveryMs > sinceMs
-                || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
+                || open.singles().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
     }
 
     @Override
     public int heldCount() {
-        return (int) open.values().stream()
-                .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
-                .count();
+        return open.rangedCount()
+                + (int) open.singles().stream()
+                        .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
+                        .count();
     }
 
     /** Returns the in-flight messages, unordered. */
     Stream<MessageLease> open() {
-        return open.values().stream();
+        return open.all().stream();
     }
 
     /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
     AcknowledgedOffsets acknowledged() {
-        long[] unacknowledged = open.values().stream()
+        long[] unacknowledged = open.all().stream()
                 .filter(messageLease -> messageLease.state() != MessageLease.State.EXHAUSTED)
                 .mapToLong(MessageLease::offset)
                 .sorted()
@@ -111,7 +115,7 @@ final class QueueLeases implements LeasedQueue {
     /** Also closes the in-flight messages before the offset. */
     @Override
     public void advanceTo(long offset) {
-        open.values().stream()
+        open.all().stream()
                 .filter(messageLease -> messageLease.offset() < offset)
                 .toList()
                 .forEach(this::close);
@@ -131,7 +135,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     long lastPopTimeMs() {
-        return open.values().stream().mapToLong(MessageLease::popTimeMs).max().orElse(0);
+        return open.all().stream().mapToLong(MessageLease::popTimeMs).max().orElse(0);
     }
 
     @Nullable
@@ -151,7 +155,7 @@ final class QueueLeases implements LeasedQueue {
         persisted.open().forEach(message -> reopen(message, true, nowMs));
         long deliveredEnd = Math.min(persisted.markOffset(), lastOffset);
         while (nextOffset < deliveredEnd && hasCapacity()) {
-            if (!open.containsKey(nextOffset)) {
+            if (open.get(nextOffset) == null) {
                 reopen(new InFlightMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
             }
             nextOffset++;
@@ -167,6 +171,7 @@ final class QueueLeases implements LeasedQueue {
             messageLease.restore(
                     message, isPersisted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
             put(messageLease);
+            restoredEndOffset = Math.max(restoredEndOffset, message.offset() + 1);
         } else if (isPersisted) {
             journal.closed(message.offset());
         }
@@ -174,7 +179,10 @@ final class QueueLeases implements LeasedQueue {
 
     /** Expires the leases held since before the restart, whose consumers are gone. */
     void releaseHeld() {
-        open.values().stream().filter(MessageLease::isHeldSinceRestart).toList().forEach(this::expired);
+        open.singles().stream()
+                .filter(MessageLease::isHeldSinceRestart)
+                .toList()
+                .forEach(this::expired);
     }
 
     // ---------------------------------------------------------------- new messages
@@ -192,9 +200,24 @@ final class QueueLeases implements LeasedQueue {
         return messageLease;
     }
 
+    /** Like {@link #open(long)}, for a message that joins a range. */
+    void open(LeaseRange range, long offset) {
+        open.add(range, offset);
+        topic.inFlight().opened();
+        nextOffset = offset + 1;
+    }
+
+    /** Returns whether new messages may be leased in ranges. */
+    boolean allowsRanges() {
+        return chains == null && nextOffset >= restoredEndOffset;
+    }
+
+    List<MessageLease> split(LeaseRange range) {
+        return open.split(range);
+    }
+
     private void put(MessageLease messageLease) {
-        MessageLease former = open.put(messageLease.offset(), messageLease);
-        if (former == null) {
+        if (open.put(messageLease)) {
             topic.inFlight().opened();
         }
     }
@@ -202,7 +225,7 @@ final class QueueLeases implements LeasedQueue {
     /** Treats all messages from the next offset up to the given one as acknowledged. */
     void skipTo(long offset) {
         nextOffset = offset;
-        if (open.isEmpty()) {
+        if (open.size() == 0) {
             floorOffset = offset;
         }
         markDirty();
@@ -211,14 +234,14 @@ final class QueueLeases implements LeasedQueue {
     /**
      * Registers a delivery.
      *
-     * @param leases already in the held state
+     * @param leases those that are not in a range, already in the held state
      * @return the state to persist before responding, or null
      */
     @Nullable
-    QueueLeaseState onDelivered(List<MessageLease> leases, long leaseMs) {
+    QueueLeaseState onDelivered(List<MessageLease> leases, long popTimeMs, long leaseMs) {
         markDirty();
-        lastDeliveryMs = leases.get(0).popTimeMs();
-        return journal.onDelivered(leases, leaseMs);
+        lastDeliveryMs = popTimeMs;
+        return journal.onDelivered(leases, popTimeMs, leaseMs);
     }
 
     // ---------------------------------------------------------------- state transitions
@@ -231,6 +254,24 @@ final class QueueLeases implements LeasedQueue {
             messageLease.moveTo(MessageLease.State.ACKNOWLEDGED, topic.deadlines());
             markDirty();
         }
+    }
+
+    /** Acknowledges those of the handle's messages that are in a range, and returns whether that was all of them. */
+    boolean acknowledgeRanged(LeaseHandle handle) {
+        int count = open.removeRanged(handle.offsets(), handle.popTimeMs());
+        if (count > 0) {
+            onClosed(count);
+            advanceFloor();
+        }
+        return count == handle.offsets().length;
+    }
+
+    private void onClosed(int count) {
+        topic.inFlight().closed(count);
+        if (open.size() < IN_FLIGHT_MAX && open.size() + count >= IN_FLIGHT_MAX) {
+            topic.signal(); // the queue is below its in-flight limit again
+        }
+        markDirty();
     }
 
     /** Closes a lease and unblocks its successors. */
@@ -247,14 +288,11 @@ final class QueueLeases implements LeasedQueue {
     /** Returns the new head of the ordering key's chain if the lease was the head, otherwise null. */
     private @Nullable MessageLease closeOne(MessageLease messageLease) {
         messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines());
-        if (open.remove(messageLease.offset()) != null) {
-            topic.inFlight().closed(1);
+        if (open.remove(messageLease)) {
+            onClosed(1);
         }
         if (messageLease.isPersisted()) {
             journal.closed(messageLease.offset());
-        }
-        if (open.size() == IN_FLIGHT_MAX - 1) {
-            topic.signal(); // the queue is below its in-flight limit again
         }
         audiences.assign(messageLease, Audience.UNREAD);
         if (messageLease.offset() == floorOffset) {
@@ -371,7 +409,7 @@ final class QueueLeases implements LeasedQueue {
     void sweep(QueueIndex queues, Predicate<String> isTopic) {
         long minOffset = queues.minOffset(queueNo);
         if (floorOffset < minOffset) {
-            open.values().stream()
+            open.all().stream()
                     .filter(messageLease -> messageLease.offset() < minOffset)
                     .toList()
                     .forEach(this::close);
@@ -399,7 +437,7 @@ final class QueueLeases implements LeasedQueue {
     KeyChains beginOrder(RoutingReader routingReader) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
-        open.values().stream()
+        open.all().stream()
                 .sorted(Comparator.comparingLong(MessageLease::offset))
                 .forEach(messageLease -> {
                     int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
@@ -423,10 +461,10 @@ final class QueueLeases implements LeasedQueue {
         return journal.recordBytes(open.size());
     }
 
-    /** Returns the lease changes since the last record. */
+    /** Returns the lease changes since the last record. Messages are recorded one by one, so no range outlasts this. */
     LeasesChanged toRecord(long nowMs) {
         changed = false;
-        return journal.toRecord(open.values(), nowMs);
+        return journal.toRecord(open.all(), nowMs);
     }
 
     /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #toRecord}. */
@@ -452,27 +490,21 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns whether the state can be rebuilt from the committed offset alone. */
     boolean isIdle() {
-        return !changed && open.isEmpty() && journal.markOffset() <= nextOffset;
+        return !changed && open.size() == 0 && journal.markOffset() <= nextOffset;
     }
 
     /** Ends all leases without notifying consumers. */
     void clear() {
-        Collection<MessageLease> all = open.values();
+        Collection<MessageLease> all = open.all();
         all.forEach(messageLease -> messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines()));
         topic.inFlight().closed(all.size());
-        open.clear();
+        all.clear();
         ready.clear();
         audiences.clear();
         chains = null;
     }
 
     private void advanceFloor() {
-        if (open.isEmpty()) {
-            floorOffset = nextOffset;
-        } else {
-            while (floorOffset < nextOffset && !open.containsKey(floorOffset)) {
-                floorOffset++;
-            }
-        }
+        floorOffset = open.firstOffset(floorOffset, nextOffset);
     }
 }

@@ -79,6 +79,8 @@ final class QueueSelection {
     /** Returns false if no more messages can be added. */
     private boolean chooseNew(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries) {
         KeyChains chains = queue.chains();
+        boolean inRange = batch.allowsRanges() && queue.allowsRanges();
+        LeaseRange range = null;
         for (int i = 0; i < entries.count(); i++) {
             if (entries.isHole(i) || !tagFilter.test(entries.tagHash(i))) {
                 queue.skipTo(entries.offset(i) + 1);
@@ -86,6 +88,12 @@ final class QueueSelection {
             }
             if (batch.isFull() || !batch.fits(entries.size(i)) || !queue.hasCapacity()) {
                 return false;
+            }
+            if (inRange) {
+                range = range == null ? batch.addRange(queue, entries.offset(i)) : range;
+                queue.open(range, entries.offset(i));
+                batch.count(entries.size(i));
+                continue;
             }
             MessageLease messageLease = queue.open(entries.offset(i));
             batch.add(messageLease, entries.size(i));

@@ -19,6 +19,9 @@
  * all groups, and a message whose retry is at least a minute away moves to disk
  * ({@link io.ternmq.shard.lease.FailedMessages}).
  *
+ * <p><b>Ranges.</b> Most messages are acknowledged soon after their first delivery. Until anything else happens to
+ * them, or their queue's changes are recorded, they are bits in a {@link io.ternmq.shard.lease.LeaseRange}.
+ *
  * <p><b>Order.</b> For ordered consumers, only the first in-flight message of an ordering key may be delivered,
  * together with its direct successors ({@link io.ternmq.shard.lease.KeyChains}).
  *

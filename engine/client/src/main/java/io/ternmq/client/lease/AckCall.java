@@ -7,79 +7,89 @@ import io.ternmq.client.wire.RequestBatcher;
 import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.GroupMember.AckListener;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The request that acknowledges one message. */
-final class AckCall extends Request {
-
+/**
+ * The request that acknowledges messages of one group at one broker. It lingers in the connection while an
+ * earlier one is in flight. Until it is written, any thread may {@link #join} it.
+ */
+final class AckCall extends Request implements RequestBatcher {
     private static final int HELD_BYTES = 256;
 
+    /** Half of what a TernMQ server accepts. */
+    static final int COUNT_MAX = 4_096;
+
     private final PopContext context;
-    private final String topic;
-    private final ReceiptHandle handle;
     private final ServerConnection serverConnection;
-    private final CompletableFuture<Void> result;
-    private final boolean alone;
+    private final boolean mayBatch;
+    private final String firstTopic;
 
-    AckCall(PopContext context, String topic, ReceiptHandle handle, ServerConnection serverConnection) {
-        this(context, topic, handle, serverConnection, new CompletableFuture<>(), false);
-    }
+    private final AtomicBoolean submitted = new AtomicBoolean();
 
-    private AckCall(
-            PopContext context,
-            String topic,
-            ReceiptHandle handle,
-            ServerConnection serverConnection,
-            CompletableFuture<Void> result,
-            boolean alone) {
+    /** Null once the request is sealed. */
+    private final AtomicReference<@Nullable PendingAck> joined;
+
+    private @Nullable PendingAck sealed;
+
+    AckCall(PopContext context, ServerConnection serverConnection, PendingAck first, boolean mayBatch) {
         this.context = context;
-        this.topic = topic;
-        this.handle = handle;
         this.serverConnection = serverConnection;
-        this.result = result;
-        this.alone = alone;
+        this.mayBatch = mayBatch;
+        this.firstTopic = first.handle().topic();
+        this.joined = new AtomicReference<>(first);
     }
 
-    /** A batch contains acknowledgements of one group and one broker only. */
-    private record Key(String group, String broker) {}
-
-    PopContext context() {
-        return context;
+    boolean mayBatch() {
+        return mayBatch;
     }
 
-    String topic() {
-        return topic;
+    /** Submits the request, unless that has been done. */
+    void submit() {
+        if (!submitted.getAndSet(true)) {
+            serverConnection.submit(this);
+        }
     }
 
-    ReceiptHandle handle() {
-        return handle;
+    /** Adds an acknowledgement. Returns false if it needs another request. */
+    boolean join(ServerConnection target, PopHandle handle, long offset, AckListener listener) {
+        if (target != serverConnection) {
+            return false;
+        }
+        for (PendingAck last = joined.get(); last != null && last.count() < COUNT_MAX; last = joined.get()) {
+            if (joined.compareAndSet(last, new PendingAck(handle, offset, listener, last, last.count() + 1))) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    CompletableFuture<Void> result() {
-        return result;
+    /** Ends the joining. */
+    private @Nullable PendingAck seal() {
+        PendingAck last = joined.getAndSet(null);
+        if (last != null) {
+            sealed = last;
+        }
+        return sealed;
     }
 
-    /**
-     * Resends this acknowledgement on its own after the broker rejected its batch. The lease may still be valid even
-     * if other leases in the batch have expired.
-     */
-    void submitAlone() {
-        serverConnection.submit(new AckCall(context, topic, handle, serverConnection, result, true));
-    }
-
-    @SuppressWarnings("NullAway") // null is the only value of Void
-    void complete() {
-        result.complete(null);
+    /** Hands the acknowledgements over, so that a finished request keeps no message on the heap. */
+    private @Nullable PendingAck finish() {
+        PendingAck last = seal();
+        sealed = null;
+        return last;
     }
 
     @Override
     protected String description() {
-        return "acknowledge a message of " + topic;
+        return "acknowledge a message of " + firstTopic;
     }
 
     @Override
@@ -94,19 +104,40 @@ final class AckCall extends Request {
 
     @Override
     protected @Nullable Object batchKey() {
-        return alone ? null : new Key(context.group(), handle.broker());
+        return mayBatch ? this : null;
     }
 
     @Override
     protected RequestBatcher newBatch() {
-        return new AckBatcher(this);
+        return this;
+    }
+
+    @Override
+    public boolean add(Request request) {
+        return false; // no other request has this batch key
+    }
+
+    @Override
+    public boolean mayLinger() {
+        return true;
+    }
+
+    @Override
+    public Request close() {
+        return this;
     }
 
     @Override
     protected void write(RequestWriter out) {
+        PendingAck acks = Objects.requireNonNull(seal());
+        if (acks.count() > 1) {
+            out.begin(RequestCode.BATCH_ACK_MESSAGE).end(BatchAckBody.encode(context.group(), acks));
+            return;
+        }
+        ReceiptHandle handle = acks.handle().receiptAt(acks.offset());
         out.begin(RequestCode.ACK_MESSAGE)
                 .field("consumerGroup", context.group())
-                .field("topic", RetryTopics.realTopic(handle.mark(), topic, context.group()))
+                .field("topic", RetryTopics.realTopic(handle.mark(), firstTopic, context.group()))
                 .field("queueId", handle.queueId())
                 .field("extraInfo", handle.encode())
                 .field("offset", handle.offset())
@@ -117,9 +148,21 @@ final class AckCall extends Request {
     @Override
     protected void onResponse(@Nullable RemotingFrame response) {
         if (response == null || response.code() == ResponseCode.SUCCESS) {
-            complete();
-        } else {
+            for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
+                ack.listener().onAcknowledged();
+            }
+        } else if (sealed == null || sealed.count() == 1) {
             fail(toException(description(), response));
+        } else {
+            // A lease may still be valid even if others in the batch have expired.
+            for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
+                new AckCall(
+                                context,
+                                serverConnection,
+                                new PendingAck(ack.handle(), ack.offset(), ack.listener()),
+                                false)
+                        .submit();
+            }
         }
     }
 
@@ -131,6 +174,8 @@ final class AckCall extends Request {
 
     @Override
     protected void fail(TernMQException failure) {
-        result.completeExceptionally(failure);
+        for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
+            ack.listener().onAckFailed(failure);
+        }
     }
 }

@@ -26,6 +26,10 @@ final class OffsetTable {
         return table;
     }
 
+    boolean isEmpty() {
+        return numbers.isEmpty();
+    }
+
     OptionalLong ofQueue(char mark, int queueId) {
         return numbers.isEmpty() ? OptionalLong.empty() : find(mark + " " + queueId);
     }

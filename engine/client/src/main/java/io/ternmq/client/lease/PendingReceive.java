@@ -7,6 +7,7 @@ import io.ternmq.engine.LeasedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -203,6 +204,9 @@ final class PendingReceive {
     }
 
     private List<LeasedMessage> filter(List<LeasedMessage> received) {
+        if (topic.tags().matches(Optional.empty())) { // only a filter without tags accepts a message without one
+            return received;
+        }
         List<LeasedMessage> matching = new ArrayList<>(received.size());
         List<LeasedMessage> filteredOut = new ArrayList<>(0);
         for (LeasedMessage message : received) {

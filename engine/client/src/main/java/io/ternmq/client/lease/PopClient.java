@@ -6,6 +6,8 @@ import io.ternmq.TernMQException;
 import io.ternmq.client.message.Origin;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.GroupMember.AckListener;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -28,6 +30,9 @@ import java.util.function.UnaryOperator;
 /** Receives and settles the leases of one member. Thread-safe. */
 public final class PopClient {
 
+    /** The most messages per receive. Servers with a lower limit return fewer. */
+    public static final int RECEIVE_MAX = 2_048;
+
     /** The shortest invisible time. */
     private static final Duration INVISIBLE_MIN = Duration.ofMillis(1);
     /** The delay level that dead-letters a message. */
@@ -36,10 +41,13 @@ public final class PopClient {
     private final PopContext context;
     private final Map<String, TopicPoller> topics = new ConcurrentHashMap<>();
     private final Map<String, Queue<LeasedMessage>> buffered = new ConcurrentHashMap<>();
+
+    private final AckSender acks;
     private volatile boolean closed;
 
     public PopClient(PopContext context) {
         this.context = context;
+        this.acks = new AckSender(context);
     }
 
     /**
@@ -64,6 +72,11 @@ public final class PopClient {
         if (closed) {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of " + context.group() + " has left"));
+        }
+        // Only a consumer with fast handlers asks for that many.
+        acks.flush(request.countMax() > GroupMember.RECEIVE_MAX);
+        if (closed) {
+            acks.flush(false); // closed meanwhile
         }
         TopicBuffer buffer = new TopicBuffer(request.topic());
         List<LeasedMessage> earlier = buffer.pollBuffered(request);
@@ -134,15 +147,26 @@ public final class PopClient {
 
     /** Acknowledges a message. Fails with {@link LeaseLostException} if the lease has expired. */
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        try {
-            ReceiptHandle handle = handle(lease);
-            ServerConnection serverConnection = context.routes().connection(handle.broker());
-            AckCall request = new AckCall(context, topic(lease), handle, serverConnection);
-            serverConnection.submit(request);
-            return request.result();
-        } catch (TernMQException unreachable) {
-            return CompletableFuture.failedFuture(unreachable);
-        }
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        ack(lease, new AckListener() {
+            @Override
+            @SuppressWarnings("NullAway") // null is the only value of Void
+            public void onAcknowledged() {
+                result.complete(null);
+            }
+
+            @Override
+            public void onAckFailed(Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /** Like {@link #ack(LeasedMessage)}, without a future. */
+    public void ack(LeasedMessage lease, AckListener listener) {
+        PopHandle handle = PopHandle.of(lease);
+        acks.ack(handle, handle.offset(lease), listener);
     }
 
     /** Extends a lease, counted from now, and returns the lease that replaces it. */
@@ -155,14 +179,15 @@ public final class PopClient {
                     response.getLong("invisibleTime", invisibleMs),
                     response.getInt("reviveQid", handle.reviveQueueId()));
             Instant deadline = Instant.ofEpochMilli(context.clock().time() + invisibleMs);
-            return new LeasedMessage(lease.message(), deadline, renewed);
+            return new LeasedMessage(
+                    lease.message(), deadline, new PopHandle(PopHandle.of(lease).topic(), renewed, false));
         });
     }
 
     private <T> CompletableFuture<T> change(
             LeasedMessage lease, String verb, UnaryOperator<Call> customizer, Function<RemotingFrame, T> decoder) {
         ReceiptHandle handle = handle(lease);
-        String topic = topic(lease);
+        String topic = PopHandle.of(lease).topic();
         String what = verb + " a message of " + topic;
         ServerConnection serverConnection;
         try {
@@ -276,6 +301,7 @@ public final class PopClient {
     /** Releases buffered messages that were never delivered to the application. */
     public void close() {
         closed = true;
+        acks.flush(false);
         buffered.forEach((topic, queue) -> {
             synchronized (queue) {
                 new TopicBuffer(topic).release(List.copyOf(queue));
@@ -285,16 +311,7 @@ public final class PopClient {
     }
 
     private static ReceiptHandle handle(LeasedMessage lease) {
-        return (ReceiptHandle) lease.handle();
-    }
-
-    /**
-     * Returns the topic to acknowledge on. A dead letter reports its original topic, but is acknowledged on the topic
-     * that stores it.
-     */
-    private static String topic(LeasedMessage lease) {
-        return handle(lease).mark() == ReceiptHandle.OF_TOPIC
-                ? Origin.topicOf(lease.message())
-                : lease.message().partition().topic();
+        PopHandle handle = PopHandle.of(lease);
+        return handle.receiptAt(handle.offset(lease));
     }
 }

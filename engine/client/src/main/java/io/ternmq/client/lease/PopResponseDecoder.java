@@ -1,5 +1,7 @@
 package io.ternmq.client.lease;
 
+import io.ternmq.Partition;
+import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -10,6 +12,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes one POP response into leased messages. */
 final class PopResponseDecoder {
@@ -21,9 +24,13 @@ final class PopResponseDecoder {
     private final OffsetTable starts;
     private final OffsetTable attempts;
     private final Instant deadline;
-    private char startMark;
-    private int startQueueId;
-    private OptionalLong start = OptionalLong.empty();
+
+    /** False if the server states that no message comes from a retry topic, so that no record carries a handle. */
+    private final boolean mayHaveRetries;
+
+    private @Nullable PopHandle shared;
+    private @Nullable Partition sharedPartition;
+    private String sharedTopic = "";
 
     private PopResponseDecoder(String broker, RemotingFrame response, long nowMs) {
         this.broker = broker;
@@ -32,6 +39,7 @@ final class PopResponseDecoder {
         this.reviveQueueId = response.getInt("reviveQid");
         this.starts = OffsetTable.parse(response.get("startOffsetInfo"));
         this.attempts = OffsetTable.parse(response.get("orderCountInfo"));
+        this.mayHaveRetries = response.getBoolean("hasRetries", true);
         this.deadline = Instant.ofEpochMilli(nowMs + invisibleMs);
     }
 
@@ -43,9 +51,18 @@ final class PopResponseDecoder {
     }
 
     private LeasedMessage leased(RecordReader reader, MessageRecord record) {
-        String encoded = reader.property(record, PropertyNames.POP_CHECK);
-        ReceiptHandle handle = encoded == null ? handle(reader.storedTopic(record), record) : parsed(encoded);
-        return new LeasedMessage(withAttempt(reader.message(record), handle), deadline, handle);
+        StoredMessage message = reader.message(record);
+        String encoded = mayHaveRetries ? reader.property(record, PropertyNames.POP_CHECK) : null;
+        PopHandle handle = encoded == null ? shared(message) : handle(message, parsed(encoded), false);
+        return new LeasedMessage(attempts.isEmpty() ? message : withAttempt(message, handle), deadline, handle);
+    }
+
+    /** A dead letter reports its original topic, but is acknowledged on the topic that stores it. */
+    private static PopHandle handle(StoredMessage message, ReceiptHandle receipt, boolean isShared) {
+        String topic = receipt.mark() == ReceiptHandle.OF_TOPIC
+                ? Origin.topicOf(message)
+                : message.partition().topic();
+        return new PopHandle(topic, receipt, isShared);
     }
 
     private static ReceiptHandle parsed(String encoded) {
@@ -56,31 +73,43 @@ final class PopResponseDecoder {
         return handle;
     }
 
-    private ReceiptHandle handle(String storedTopic, MessageRecord record) {
-        char mark = RetryTopics.markOf(storedTopic);
-        return new ReceiptHandle(
-                start(mark, record.queueId()).orElse(record.queueOffset()),
+    /** Reuses the last handle, because the messages of one queue are adjacent. */
+    @SuppressWarnings("ReferenceEquality") // the reader reuses its partition, and a miss only costs a handle
+    private PopHandle shared(StoredMessage message) {
+        PopHandle last = shared;
+        if (last == null
+                || message.partition() != sharedPartition
+                || !Origin.topicOf(message).equals(sharedTopic)) {
+            last = newShared(message);
+            shared = last;
+        }
+        return last;
+    }
+
+    private PopHandle newShared(StoredMessage message) {
+        sharedPartition = message.partition();
+        sharedTopic = Origin.topicOf(message);
+        char mark = RetryTopics.markOf(sharedTopic);
+        int queueId = message.partition().id();
+        OptionalLong start = starts.ofQueue(mark, queueId);
+        var receipt = new ReceiptHandle(
+                start.orElse(message.offset()),
                 popTimeMs,
                 invisibleMs,
                 reviveQueueId,
                 mark,
                 broker,
-                record.queueId(),
-                record.queueOffset());
-    }
-
-    /** Caches the last lookup, because messages of one queue are adjacent. */
-    private OptionalLong start(char mark, int queueId) {
-        if (mark != startMark || queueId != startQueueId) {
-            startMark = mark;
-            startQueueId = queueId;
-            start = starts.ofQueue(mark, queueId);
+                queueId,
+                message.offset());
+        if (start.isEmpty()) {
+            sharedPartition = null; // each message is then its own start
         }
-        return start;
+        return handle(message, receipt, true);
     }
 
     /** Ordered messages are retried in place, so their attempt counts come from the response header. */
-    private StoredMessage withAttempt(StoredMessage message, ReceiptHandle handle) {
+    private StoredMessage withAttempt(StoredMessage message, PopHandle of) {
+        ReceiptHandle handle = of.isShared() ? of.receiptAt(message.offset()) : of.receipt();
         long before = attempts.ofMessage(handle.mark(), handle.queueId(), handle.offset())
                 .orElse(attempts.ofQueue(handle.mark(), handle.queueId()).orElse(0));
         return before <= 0 ? message : message.withAttempt((int) before + 1);

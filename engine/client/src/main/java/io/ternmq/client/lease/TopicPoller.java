@@ -69,8 +69,12 @@ final class TopicPoller {
     /** Returns the brokers with readable partitions, rotated on each call. */
     CompletableFuture<List<String>> brokers() {
         return context.routes().readable(topic).thenApply(partitions -> {
-            List<String> brokers =
-                    partitions.stream().map(Partition::broker).distinct().toList();
+            List<String> brokers = new ArrayList<>(1);
+            for (Partition partition : partitions) {
+                if (!brokers.contains(partition.broker())) {
+                    brokers.add(partition.broker());
+                }
+            }
             missing = brokers.isEmpty();
             if (brokers.size() < 2) {
                 return brokers;
@@ -144,12 +148,13 @@ final class TopicPoller {
             ServerConnection serverConnection, String broker, LeaseRequest request, long waitMs) {
         long pollMs = Math.min(waitMs, POLL_MS_MAX);
         String what = "receive messages of " + topic;
+        int count = count(serverConnection, request);
         Call call = new Call(RequestCode.POP_MESSAGE, what, context.timeoutMs())
                 .longPoll(pollMs)
                 .field("consumerGroup", context.group())
                 .field("topic", topic)
                 .field("queueId", ANY_QUEUE)
-                .field("maxMsgNums", count(serverConnection, request))
+                .field("maxMsgNums", count)
                 .field("invisibleTime", request.invisible().toMillis())
                 .field("pollTime", pollMs)
                 .field("bname", broker)
@@ -158,6 +163,9 @@ final class TopicPoller {
                 .field("expType", ExactTagFilter.language(filter))
                 .field("exp", filter.expression())
                 .field("order", context.member().ordered());
+        if (count > COUNT_MAX) {
+            call.field("bulk", true); // raises TernMQ's limits; its earlier versions ignore the field
+        }
         return inLane(call).to(serverConnection, response -> read(what, broker, serverConnection, response));
     }
 

@@ -3,7 +3,7 @@
  * nacked individually.
  * <pre>
  *   receive ──► POP_MESSAGE to each broker of the topic ──► LeasedMessage with a ReceiptHandle
- *   ack     ──► ACK_MESSAGE, or BATCH_ACK_MESSAGE for those queued together
+ *   ack     ──► ACK_MESSAGE, or BATCH_ACK_MESSAGE for those that join it before it is written
  *   extend, retry, release ──► CHANGE_MESSAGE_INVISIBLETIME
  * </pre>
  * Start at {@link io.ternmq.client.lease.PopClient}.

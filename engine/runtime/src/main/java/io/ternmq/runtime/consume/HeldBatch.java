@@ -10,19 +10,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The messages of one receive, tracked until all have been handled. Thread-safe. */
 final class HeldBatch {
 
+    private final Engine engine;
+    private final GroupMember member;
     private final List<HeldMessage> messages;
     private final long bodyBytes;
     private final AtomicInteger openCount;
 
     HeldBatch(Engine engine, GroupMember member, List<LeasedMessage> leases) {
+        this.engine = engine;
+        this.member = member;
         messages = new ArrayList<>(leases.size());
         long bytes = 0;
         for (LeasedMessage lease : leases) {
-            messages.add(new HeldMessage(engine, member, lease, this));
+            messages.add(new HeldMessage(lease, this));
             bytes += lease.message().body().length;
         }
         bodyBytes = bytes;
         openCount = new AtomicInteger(messages.size());
+    }
+
+    Engine engine() {
+        return engine;
+    }
+
+    GroupMember member() {
+        return member;
     }
 
     List<HeldMessage> messages() {

@@ -1,7 +1,6 @@
 package io.ternmq.runtime.consume;
 
 import io.ternmq.LeaseLostException;
-import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -18,35 +17,33 @@ import org.slf4j.LoggerFactory;
  * Keeps a lease alive while its message is handled, then settles it. Engine calls for one lease are serialised,
  * because a renewal changes the receipt handle. Thread-safe.
  */
-final class HeldMessage {
+final class HeldMessage implements GroupMember.AckListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldMessage.class);
 
     /** The delay between attempts to settle a lease. Attempts continue until the lease expires. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private final Engine engine;
-    private final GroupMember member;
-    private final StoredMessage message;
+    private static final String ACKNOWLEDGED = "acknowledged";
+
     private final HeldBatch batch;
+    private final LeasedMessage first;
     private LeasedMessage lease;
     private @Nullable CompletableFuture<LeasedMessage> renewing;
     private boolean settled;
 
-    HeldMessage(Engine engine, GroupMember member, LeasedMessage lease, HeldBatch batch) {
-        this.engine = engine;
-        this.member = member;
-        this.message = lease.message();
-        this.lease = lease;
+    HeldMessage(LeasedMessage lease, HeldBatch batch) {
         this.batch = batch;
+        this.first = lease;
+        this.lease = lease;
     }
 
     String memberName() {
-        return member.name();
+        return batch.member().name();
     }
 
     StoredMessage message() {
-        return message;
+        return first.message();
     }
 
     HeldBatch batch() {
@@ -57,8 +54,9 @@ final class HeldMessage {
      * Returns whether the lease has expired, for example after a process pause. Another member may then have consumed
      * this message and the messages that follow it.
      */
-    synchronized boolean isExpired() {
-        return engine.clock().instant().isAfter(lease.deadline());
+    boolean isExpired() {
+        Instant now = batch.engine().clock().instant();
+        return now.isAfter(first.deadline()) && now.isAfter(currentLease().deadline());
     }
 
     /** Renews the lease if it was acquired or last renewed more than {@code after} ago. */
@@ -83,13 +81,15 @@ final class HeldMessage {
             return;
         }
         LeasedMessage old = lease;
-        CompletableFuture<LeasedMessage> renewal = member.extend(old, invisible).exceptionally(failure -> {
-            LOG.warn(
-                    "Failed to renew the lease of message {}: {}",
-                    message,
-                    Awaiting.cause(failure).toString());
-            return old;
-        });
+        CompletableFuture<LeasedMessage> renewal = batch.member()
+                .extend(old, invisible)
+                .exceptionally(failure -> {
+                    LOG.warn(
+                            "Failed to renew the lease of message {}: {}",
+                            message(),
+                            Awaiting.cause(failure).toString());
+                    return old;
+                });
         renewing = renewal;
         CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
     }
@@ -100,23 +100,42 @@ final class HeldMessage {
     }
 
     void ack() {
-        settle("acknowledged", member::ack);
+        LeasedMessage last;
+        synchronized (this) {
+            settled = true;
+            last = renewing == null ? lease : null;
+        }
+        if (last == null) {
+            settle(ACKNOWLEDGED, batch.member()::ack);
+            return;
+        }
+        try {
+            batch.member().ack(last, this);
+        } catch (RuntimeException e) {
+            onAckFailed(e);
+        }
+    }
+
+    @Override
+    public void onAckFailed(Throwable failure) {
+        failed(ACKNOWLEDGED, batch.member()::ack, Awaiting.cause(failure));
     }
 
     /** @param attemptsMax the total number of attempts; 0 for the group's limit */
     void retry(Duration delay, int attemptsMax) {
-        settle("nacked", lease -> member.retry(lease, delay, attemptsMax));
+        settle("nacked", lease -> batch.member().retry(lease, delay, attemptsMax));
     }
 
     void release() {
-        settle("released", member::release);
+        settle("released", batch.member()::release);
     }
 
     void deadLetter(String reason) {
         settle(
                 "dead-lettered",
-                last -> member.extend(last, InvisibleTime.DEAD_LETTERING)
-                        .thenCompose(extended -> member.deadLetter(updateLease(extended), reason)));
+                last -> batch.member()
+                        .extend(last, InvisibleTime.DEAD_LETTERING)
+                        .thenCompose(extended -> batch.member().deadLetter(updateLease(extended), reason)));
     }
 
     private synchronized LeasedMessage updateLease(LeasedMessage newLease) {
@@ -162,18 +181,19 @@ final class HeldMessage {
 
     private void failed(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action, Throwable cause) {
         boolean isLost = cause instanceof LeaseLostException
-                || engine.clock()
+                || batch.engine()
+                        .clock()
                         .instant()
                         .plus(RETRY_DELAY)
                         .isAfter(currentLease().deadline());
         if (isLost) {
             LOG.warn(
                     "Message {} was not {} before its lease expired and may be redelivered: {}",
-                    message,
+                    message(),
                     outcome,
                     cause.toString());
         } else {
-            engine.schedule(RETRY_DELAY, () -> settle(currentLease(), outcome, action));
+            batch.engine().schedule(RETRY_DELAY, () -> settle(currentLease(), outcome, action));
         }
     }
 }

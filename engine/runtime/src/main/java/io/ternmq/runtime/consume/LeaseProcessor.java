@@ -3,7 +3,6 @@ package io.ternmq.runtime.consume;
 import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -43,20 +42,21 @@ final class LeaseProcessor {
                     && !messages.get(next).isExpired()) {
                 int end = Math.min(messages.size(), next + topic.countMax());
                 // An interrupt must not affect the next message.
-                proceed = handleNow(messages.subList(next, end))
+                proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end))
                         && !Thread.currentThread().isInterrupted();
                 next = end;
             }
         } finally {
-            messages.subList(next, messages.size()).forEach(HeldMessage::release);
+            for (; next < messages.size(); next++) {
+                messages.get(next).release();
+            }
         }
     }
 
     private boolean handleNow(List<HeldMessage> messages) {
-        List<StoredMessage> stored = new ArrayList<>(messages.size());
-        for (HeldMessage message : messages) {
-            stored.add(message.message());
-        }
+        List<StoredMessage> stored = messages.size() == 1
+                ? List.of(messages.get(0).message())
+                : messages.stream().map(HeldMessage::message).toList();
         try {
             handlerInvoker.handle(topic.handler(), stored);
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
@@ -67,7 +67,9 @@ final class LeaseProcessor {
             }
             return false;
         }
-        messages.forEach(HeldMessage::ack);
+        for (int i = 0; i < messages.size(); i++) {
+            messages.get(i).ack();
+        }
         return true;
     }
 

@@ -17,7 +17,7 @@ final class PrefetchBudget {
     /** The fixed part of the limit exceeds the handlers' capacity by at most this many messages. */
     static final int SPARE_MAX = 512;
 
-    /** The cap on the throughput-based prefetch. */
+    /** The cap on the throughput-based prefetch, unless receives are larger. */
     static final int ADAPTIVE_MAX = 2_048;
 
     /** Throughput-based prefetch is suspended while this many body bytes are held. */
@@ -27,7 +27,7 @@ final class PrefetchBudget {
     private static final long MEASURED_NS_MIN = 10_000_000;
 
     private final int countMin;
-    private final boolean growing;
+    private final int adaptiveMax;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private volatile int countMax;
@@ -40,12 +40,12 @@ final class PrefetchBudget {
      * Creates an empty budget.
      *
      * @param handlerCapacity the number of messages the handlers can process at once
-     * @param growing whether the limit grows with throughput
+     * @param adaptiveMax how far the limit grows with throughput
      */
-    PrefetchBudget(int handlerCapacity, boolean growing, long nowNs) {
+    PrefetchBudget(int handlerCapacity, int adaptiveMax, long nowNs) {
         this.countMin = handlerCapacity + Math.min(handlerCapacity, SPARE_MAX);
         this.countMax = countMin;
-        this.growing = growing;
+        this.adaptiveMax = adaptiveMax;
         this.measuredNs = nowNs;
     }
 
@@ -68,6 +68,11 @@ final class PrefetchBudget {
         return count.get() == 0;
     }
 
+    /** Returns the free budget under the limit that {@link #available} last set. */
+    int free() {
+        return countMax - count.get();
+    }
+
     /** Returns whether at least half of the budget is free, which makes another receive worthwhile. */
     boolean isHalfFree() {
         int limit = countMax;
@@ -77,8 +82,8 @@ final class PrefetchBudget {
     /** Returns the free budget if at least half is free, otherwise 0. */
     synchronized int available(long nowNs) {
         measure(nowNs);
-        int adaptive = bytes.get() < BYTES_MAX ? (int) Math.min(ADAPTIVE_MAX, donePerNs * AHEAD.toNanos()) : 0;
-        countMax = countMin + (growing ? adaptive : 0);
+        int adaptive = bytes.get() < BYTES_MAX ? (int) Math.min(adaptiveMax, donePerNs * AHEAD.toNanos()) : 0;
+        countMax = countMin + adaptive;
         return isHalfFree() ? countMax - count.get() : 0;
     }
 

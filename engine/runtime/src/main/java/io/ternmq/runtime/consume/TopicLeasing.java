@@ -5,6 +5,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  *    │          └─ renewed after a third of the lease, or after 15 s in a lane
  *    └── when half of the prefetch budget is free
  * </pre>
+ * While large receives drain a backlog, two are in flight, so that the server reads one while the client decodes the
+ * other.
  */
 final class TopicLeasing implements TopicConsumption {
 
@@ -54,7 +57,12 @@ final class TopicLeasing implements TopicConsumption {
     private final Duration leaseTime;
     private final Set<HeldBatch> hold = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private volatile @Nullable CompletableFuture<List<LeasedMessage>> receiving;
+    private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(2);
+
+    /** The size of {@link #receives}, for reading without the lock. */
+    private volatile int receiveCount;
+
+    private volatile boolean drainsBacklog;
     private Engine.@Nullable Scheduled renewal;
     private boolean backingOff;
     private boolean paused = true;
@@ -74,11 +82,13 @@ final class TopicLeasing implements TopicConsumption {
         this.topic = topic;
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work());
-        this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), !plan.ordered(), engine.nanoTime());
+        this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : member.receiveMax();
+        // room for two receives in flight and one being handled
+        int adaptiveMax = plan.ordered() ? 0 : Math.max(PrefetchBudget.ADAPTIVE_MAX, 3 * receiveMax);
+        this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), adaptiveMax, engine.nanoTime());
         this.outageLog = new OutageLog(
                 LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
         this.leaseTime = engine.renewable(plan.invisible());
-        this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : GroupMember.RECEIVE_MAX;
     }
 
     @Override
@@ -109,47 +119,58 @@ final class TopicLeasing implements TopicConsumption {
     }
 
     private void cancelReceive(boolean nowPaused) {
-        CompletableFuture<List<LeasedMessage>> open;
+        List<CompletableFuture<List<LeasedMessage>>> open;
         synchronized (this) {
             paused = nowPaused;
-            open = receiving;
+            open = List.copyOf(receives);
         }
-        if (open != null) {
-            open.complete(List.of());
-        }
+        open.forEach(receiving -> receiving.complete(List.of()));
     }
 
     private void receive() {
-        if (receiving == null && budget.isHalfFree()) {
+        if (isReceiveDue()) {
             receiveNow();
         }
     }
 
+    private boolean isReceiveDue() {
+        int count = receiveCount;
+        return count == 0 ? budget.isHalfFree() : count == 1 && drainsBacklog && budget.free() >= 2 * receiveMax;
+    }
+
     private synchronized void receiveNow() {
-        if (paused || stopping || backingOff || receiving != null || workers.isShutdown()) {
+        if (paused || stopping || backingOff || workers.isShutdown()) {
             return;
         }
         int count = Math.min(budget.available(engine.nanoTime()), receiveMax);
-        if (count == 0) {
+        if (count == 0 || !isReceiveDue()) {
             return;
         }
         CompletableFuture<List<LeasedMessage>> open =
                 member.receive(new GroupMember.LeaseRequest(topic.topic(), count, leaseTime, engine.renewable(WAIT)));
-        receiving = open;
-        CompletableFuture<List<LeasedMessage>> unused = open.whenComplete(this::onReceived);
+        receives.add(open);
+        receiveCount = receives.size();
+        CompletableFuture<List<LeasedMessage>> unused =
+                open.whenComplete((leases, failure) -> onReceived(open, leases, failure));
     }
 
-    private void onReceived(@Nullable List<LeasedMessage> leases, @Nullable Throwable failure) {
+    private void onReceived(
+            CompletableFuture<List<LeasedMessage>> open,
+            @Nullable List<LeasedMessage> leases,
+            @Nullable Throwable failure) {
         if (leases == null) {
-            receiving = null;
+            ended(open, 0, 0);
             backOff(failure == null ? new IllegalStateException("no response") : failure);
             return;
         }
         outageLog.recovered();
         if (leases.isEmpty()) {
-            receiving = null;
+            ended(open, 0, 0);
         } else {
-            workers.add(pieces(hold(leases).messages()));
+            HeldBatch batch = new HeldBatch(engine, member, leases);
+            hold.add(batch);
+            ended(open, leases.size(), batch.bodyBytes());
+            workers.add(pieces(batch.messages()));
             if (stopping) { // these messages arrived while stop() was releasing the queued messages
                 release(workers.drain());
             }
@@ -157,14 +178,13 @@ final class TopicLeasing implements TopicConsumption {
         receive();
     }
 
-    private HeldBatch hold(List<LeasedMessage> leases) {
-        HeldBatch batch = new HeldBatch(engine, member, leases);
-        hold.add(batch);
-        synchronized (this) {
-            receiving = null;
-            budget.add(leases.size(), batch.bodyBytes());
-        }
-        return batch;
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long bodyBytes) {
+        budget.add(count, bodyBytes);
+        // Two responses may overtake each other, which a single handler would notice.
+        drainsBacklog = count > GroupMember.RECEIVE_MAX && plan.concurrency() > 1;
+        receives.remove(open);
+        receiveCount = receives.size();
     }
 
     /**
@@ -175,12 +195,21 @@ final class TopicLeasing implements TopicConsumption {
         if (plan.ordered()) {
             return List.of(messages);
         }
-        List<List<HeldMessage>> pieces = new ArrayList<>(messages.size() / topic.countMax() + 1);
-        for (int from = 0; from < messages.size(); from += topic.countMax()) {
-            int end = Math.min(messages.size(), from + topic.countMax());
-            pieces.add(topic.countMax() == 1 ? List.of(messages.get(from)) : messages.subList(from, end));
-        }
-        return pieces;
+        int countMax = topic.countMax();
+        int pieceCount = (messages.size() + countMax - 1) / countMax;
+        return new AbstractList<>() { // a view, so that each piece is created by the worker that handles it
+            @Override
+            public List<HeldMessage> get(int index) {
+                return countMax == 1
+                        ? List.of(messages.get(index))
+                        : messages.subList(index * countMax, Math.min(messages.size(), (index + 1) * countMax));
+            }
+
+            @Override
+            public int size() {
+                return pieceCount;
+            }
+        };
     }
 
     private void backOff(Throwable failure) {
@@ -207,8 +236,8 @@ final class TopicLeasing implements TopicConsumption {
     }
 
     private void untrack(List<HeldMessage> messages) {
-        for (HeldMessage message : messages) {
-            HeldBatch batch = message.batch();
+        for (int i = 0; i < messages.size(); i++) {
+            HeldBatch batch = messages.get(i).batch();
             if (batch.release()) {
                 hold.remove(batch);
                 budget.removeBytes(batch.bodyBytes());

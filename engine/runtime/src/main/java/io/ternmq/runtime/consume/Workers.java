@@ -2,10 +2,7 @@ package io.ternmq.runtime.consume;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,7 +24,7 @@ import java.util.function.LongSupplier;
 final class Workers<P> {
 
     /** A worker yields after this many items. */
-    static final int TURN_MAX = 128;
+    static final int TURN_MAX = 2_048;
 
     /** A worker yields after this time. */
     static final Duration TURN = Duration.ofMillis(20);
@@ -42,7 +39,7 @@ final class Workers<P> {
     private final int countMax;
     private final LongSupplier nanoClock;
     private final Work<P> work;
-    private final Queue<P> queue = new ConcurrentLinkedQueue<>();
+    private final RunQueue<P> queue = new RunQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
     /**
@@ -66,8 +63,9 @@ final class Workers<P> {
         this.work = work;
     }
 
+    /** @param pieces with fast random access; must not be modified afterwards */
     void add(List<P> pieces) {
-        queue.addAll(pieces);
+        queue.add(pieces);
         wakeOne();
     }
 
@@ -131,7 +129,7 @@ final class Workers<P> {
 
     private void runWorker() {
         // Start another worker before taking the first item, so that items start in order on a direct executor too.
-        if (hasSeveralQueued()) {
+        if (queue.hasSeveral()) {
             wakeOne();
         }
         while (!runTurn()) {
@@ -194,15 +192,6 @@ final class Workers<P> {
             exit(e);
             return true;
         }
-    }
-
-    private boolean hasSeveralQueued() {
-        Iterator<P> pieces = queue.iterator();
-        if (!pieces.hasNext()) {
-            return false;
-        }
-        P unused = pieces.next();
-        return pieces.hasNext();
     }
 
     /**

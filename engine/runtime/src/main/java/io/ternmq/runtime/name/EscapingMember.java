@@ -50,6 +50,16 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     }
 
     @Override
+    public void ack(LeasedMessage lease, AckListener listener) {
+        member.ack(stored(lease), listener);
+    }
+
+    @Override
+    public int receiveMax() {
+        return member.receiveMax();
+    }
+
+    @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         return EscapingEngine.map(member.extend(stored(lease), invisible), spelling::shown);
     }

@@ -11,7 +11,7 @@ class PrefetchBudgetTest {
     private static final int LEAST = 2 * HANDLED;
 
     private long nowNs = -1;
-    private final PrefetchBudget budget = new PrefetchBudget(HANDLED, true, nowNs);
+    private final PrefetchBudget budget = new PrefetchBudget(HANDLED, PrefetchBudget.ADAPTIVE_MAX, nowNs);
 
     @Test
     void asManyAsHandlersMayHaveAndAsManyAgainAreHeldAtFirst() {
@@ -51,7 +51,8 @@ class PrefetchBudgetTest {
 
     @Test
     void howeverManyHandlersMayHaveTheirSpareIsBounded() {
-        assertThat(new PrefetchBudget(10_000, true, 0).available(0)).isEqualTo(10_000 + PrefetchBudget.SPARE_MAX);
+        assertThat(new PrefetchBudget(10_000, PrefetchBudget.ADAPTIVE_MAX, 0).available(0))
+                .isEqualTo(10_000 + PrefetchBudget.SPARE_MAX);
     }
 
     @Test
@@ -65,7 +66,7 @@ class PrefetchBudgetTest {
 
     @Test
     void inOrderNoneIsTakenAheadBecauseHandlersAreQuick() {
-        PrefetchBudget still = new PrefetchBudget(HANDLED, false, 0);
+        PrefetchBudget still = new PrefetchBudget(HANDLED, 0, 0);
         still.add(1_000, 0);
         assertThat(still.remove(1_000)).isZero();
         assertThat(still.available(TimeUnit.MILLISECONDS.toNanos(10))).isEqualTo(LEAST);

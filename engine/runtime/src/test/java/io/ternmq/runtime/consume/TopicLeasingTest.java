@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,67 @@ class TopicLeasingTest {
         assertThat(counts).first().isEqualTo(32);
         assertThat(counts).last().isEqualTo(GroupMember.RECEIVE_MAX);
         assertThat(member.acked).isEqualTo(handled);
+    }
+
+    @Test
+    void whileABacklogIsDrainedTwoReceivesAreInFlightWithinTheBudget() {
+        member.receiveMax = 1_000;
+        TopicLeasing leasing = begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+
+        long before = member.nextOffset;
+        while (member.openCount() > 0) { // the handlers are stuck
+            assertThat(member.openCount()).isLessThanOrEqualTo(2);
+            member.giveAll();
+        }
+
+        assertThat(member.nextOffset - before).isBetween(2_000L, 3_000L + 32);
+        assertThat(leasing.stop()).isDone();
+        assertThat(member.putBack).hasSize((int) (member.nextOffset - before));
+    }
+
+    @Test
+    void onceTheBacklogIsDrainedOneReceiveWaits() {
+        member.receiveMax = 1_000;
+        begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+
+        member.give(3);
+        runAll();
+
+        assertThat(member.openCount()).isOne();
+    }
+
+    @Test
+    void pausingCancelsBothReceives() {
+        member.receiveMax = 1_000;
+        TopicLeasing leasing = begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+
+        leasing.pause();
+
+        assertThat(member.openCount()).isZero();
+    }
+
+    @Test
+    void aMessageIsAcknowledgedBeforeTheNextHandlerStarts() {
+        begin(false, threads::add);
+        member.beforeAck =
+                lease -> assertThat(handled).last().isEqualTo(lease.message().offset());
+
+        member.give(32);
+        runAll();
+
+        assertThat(member.acked).hasSize(32);
+    }
+
+    private void drainUntilTwoAreInFlight() {
+        for (int round = 0; round < 4 && member.openCount() < 2; round++) {
+            nowNs += Duration.ofMillis(10).toNanos();
+            member.giveAll();
+            runAll();
+        }
+        assertThat(member.openCount()).isEqualTo(2);
     }
 
     @Test
@@ -222,27 +285,51 @@ class TopicLeasingTest {
         private final List<Long> acked = new ArrayList<>();
         private final List<Long> putBack = new ArrayList<>();
         private final List<CompletableFuture<LeasedMessage>> extending = new ArrayList<>();
-        private CompletableFuture<List<LeasedMessage>> taking = new CompletableFuture<>();
+        private final Map<CompletableFuture<List<LeasedMessage>>, LeaseRequest> open = new LinkedHashMap<>();
+        private int receiveMax = RECEIVE_MAX;
+        private Consumer<LeasedMessage> beforeAck = lease -> {};
         private Instant deadline = Instant.EPOCH.plus(INVISIBLE);
         private Object lastHandle = "";
         private long nextOffset;
+
+        int openCount() {
+            open.keySet().removeIf(CompletableFuture::isDone);
+            return open.size();
+        }
+
+        /** Answers the oldest receive in full. */
+        void giveAll() {
+            give(oldest().getValue().countMax());
+        }
+
+        private Map.Entry<CompletableFuture<List<LeasedMessage>>, LeaseRequest> oldest() {
+            assertThat(openCount()).isPositive();
+            return open.entrySet().iterator().next();
+        }
+
+        @Override
+        public int receiveMax() {
+            return receiveMax;
+        }
 
         void give(int count) {
             List<LeasedMessage> leases = IntStream.range(0, count)
                     .mapToObj(i -> lease(nextOffset++, deadline))
                     .toList();
-            taking.complete(leases);
+            oldest().getKey().complete(leases);
         }
 
         @Override
         public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
             asked.add(request);
-            taking = new CompletableFuture<>();
+            CompletableFuture<List<LeasedMessage>> taking = new CompletableFuture<>();
+            open.put(taking, request);
             return taking;
         }
 
         @Override
         public CompletableFuture<Void> ack(LeasedMessage lease) {
+            beforeAck.accept(lease);
             acked.add(lease.message().offset());
             lastHandle = lease.handle();
             return CompletableFuture.allOf();

@@ -11,6 +11,7 @@ import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseStatus;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Acknowledges leased messages, singly or in batches. */
@@ -42,7 +43,10 @@ public final class PopAckHandler implements RemotingHandler {
     }
 
     private void acknowledge(Exchange exchange, List<BatchAcknowledgeBody.Row> rows) {
-        long count = rows.stream().mapToLong(row -> row.offsets().cardinality()).sum();
+        long count = 0;
+        for (BatchAcknowledgeBody.Row row : rows) {
+            count += row.offsets().cardinality();
+        }
         if (count == 0 || count > LeaseLimits.ACKNOWLEDGED_COUNT_MAX) {
             exchange.respond(
                     ResponseCode.MESSAGE_ILLEGAL,
@@ -51,7 +55,10 @@ public final class PopAckHandler implements RemotingHandler {
         }
         // Expand the bit sets into offsets only after the size check, because an offset takes 64 times the memory of a
         // bit.
-        List<LeaseHandle> handles = rows.stream().map(PopAckHandler::leases).toList();
+        List<LeaseHandle> handles = new ArrayList<>(rows.size());
+        for (BatchAcknowledgeBody.Row row : rows) {
+            handles.add(leases(row));
+        }
         exchange.session()
                 .settle(
                         handles,
@@ -73,8 +80,11 @@ public final class PopAckHandler implements RemotingHandler {
 
     private static LeaseHandle leases(BatchAcknowledgeBody.Row row) {
         String topic = PopRetryTopics.realTopic(row.mark(), row.topic(), row.group());
-        long[] offsets =
-                row.offsets().stream().mapToLong(bit -> row.startOffset() + bit).toArray();
+        long[] offsets = new long[row.offsets().cardinality()];
+        for (int i = 0, bit = -1; i < offsets.length; i++) {
+            bit = row.offsets().nextSetBit(bit + 1);
+            offsets[i] = row.startOffset() + bit;
+        }
         return LeaseHandle.of(row.group(), topic, row.queueId(), row.popTimeMs(), offsets);
     }
 

@@ -55,6 +55,9 @@ public final class PopHandler implements RemotingHandler {
                 .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
                 .ordered(request.getBoolean("order", false))
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
-        exchange.session().receive(pop, new PopResponseBuilder(exchange, pop, brokerName));
+        // An extension for our own client, which needs no list of offsets and may ask for more.
+        boolean isBulk = request.getBoolean("bulk", false);
+        exchange.session()
+                .receive(isBulk ? pop.bulk(count) : pop, new PopResponseBuilder(exchange, pop, brokerName, isBulk));
     }
 }

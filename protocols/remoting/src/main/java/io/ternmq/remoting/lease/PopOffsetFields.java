@@ -2,6 +2,8 @@ package io.ternmq.remoting.lease;
 
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.LeasedMessages;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The POP response fields from which clients build {@link ReceiptHandle}s. Each has one
@@ -17,8 +19,20 @@ final class PopOffsetFields {
     private final StringBuilder offsets = new StringBuilder();
     private final StringBuilder counts = new StringBuilder();
 
+    private final boolean listsOffsets;
+    private @Nullable LeasedMessages queue;
     private char mark;
-    private int queueId = -1;
+    private int queueId;
+    private boolean hasRetries;
+
+    PopOffsetFields(boolean listsOffsets) {
+        this.listsOffsets = listsOffsets;
+    }
+
+    /** Returns whether any message comes from a retry topic. */
+    boolean hasRetries() {
+        return hasRetries;
+    }
 
     String starts() {
         return starts.toString();
@@ -34,17 +48,18 @@ final class PopOffsetFields {
     }
 
     /** Adds a message of the response. Messages of the same queue must be added consecutively. */
+    @SuppressWarnings("ReferenceEquality") // the messages of one queue share the instance
     void add(LeasedMessageSink.Entry lease) {
-        char newMark = lease.isOfRetryTopic() ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_TOPIC;
-        if (newMark == mark && lease.queueId() == queueId) {
-            offsets.append(',');
-        } else {
-            mark = newMark;
+        if (lease.from() != queue) {
+            queue = lease.from();
+            hasRetries |= lease.isOfRetryTopic();
+            mark = lease.isOfRetryTopic() ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_TOPIC;
             queueId = lease.queueId();
             begin(starts).append(lease.offset());
-            begin(offsets);
+            begin(offsets).append(lease.offset());
+        } else if (listsOffsets) {
+            offsets.append(',').append(lease.offset());
         }
-        offsets.append(lease.offset());
         if (lease.attempts() > 1) {
             separate(counts)
                     .append(mark)

@@ -27,11 +27,13 @@ final class PopResponseBuilder implements ReceiveCollector {
     private final Exchange exchange;
     private final Receive pop;
     private final RetryRecordRewriter retryRewriter;
+    private final boolean isBulk;
     private @Nullable RecordBuffer records;
     private @Nullable PopOffsetFields offsetFields;
     private long popTimeMs;
 
-    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName) {
+    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName, boolean isBulk) {
+        this.isBulk = isBulk;
         this.exchange = exchange;
         this.pop = pop;
         this.retryRewriter = new RetryRecordRewriter(pop, brokerName);
@@ -46,7 +48,7 @@ final class PopResponseBuilder implements ReceiveCollector {
     public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
         discard();
         RecordBuffer buffer = new RecordBuffer(exchange.connection(), bytesExpected);
-        PopOffsetFields fields = new PopOffsetFields();
+        PopOffsetFields fields = new PopOffsetFields(!isBulk);
         records = buffer;
         offsetFields = fields;
         return (record, lease) -> {
@@ -107,7 +109,12 @@ final class PopResponseBuilder implements ReceiveCollector {
             exchange.end();
             return;
         }
-        response.field("startOffsetInfo", offsetFields.starts()).field("msgOffsetInfo", offsetFields.offsets());
+        response.field("startOffsetInfo", offsetFields.starts());
+        if (isBulk) {
+            response.field("hasRetries", Boolean.toString(offsetFields.hasRetries()));
+        } else {
+            response.field("msgOffsetInfo", offsetFields.offsets());
+        }
         if (pop.isOrdered() && !offsetFields.counts().isEmpty()) {
             response.field("orderCountInfo", offsetFields.counts());
         }

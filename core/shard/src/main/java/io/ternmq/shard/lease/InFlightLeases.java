@@ -1,0 +1,126 @@
+package io.ternmq.shard.lease;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The in-flight messages of one queue. Each is either in a {@link LeaseRange} or has a {@link MessageLease}. Asking for
+ * a message's lease splits it off its range, so only leasing and acknowledging know about ranges. Shard thread only.
+ */
+final class InFlightLeases {
+    private final Long2ObjectHashMap<MessageLease> singles = new Long2ObjectHashMap<>();
+
+    /** By base offset. None is empty, and none overlaps another. */
+    private final TreeMap<Long, LeaseRange> ranges = new TreeMap<>();
+
+    private int rangedCount;
+
+    int size() {
+        return singles.size() + rangedCount;
+    }
+
+    /** Returns the number of messages in ranges, all of which are held by a consumer. */
+    int rangedCount() {
+        return rangedCount;
+    }
+
+    /** Returns whether the message was not in flight before. It must not be in a range. */
+    boolean put(MessageLease messageLease) {
+        return singles.put(messageLease.offset(), messageLease) == null;
+    }
+
+    /** Returns whether the message was in flight. */
+    boolean remove(MessageLease messageLease) {
+        return singles.remove(messageLease.offset()) != null;
+    }
+
+    /** @param offset above all offsets in flight */
+    void add(LeaseRange range, long offset) {
+        if (range.count() == 0) {
+            ranges.put(range.baseOffset(), range);
+        }
+        range.add(offset);
+        rangedCount++;
+    }
+
+    /** Removes those of the messages that are in a range with this pop time, and returns their number. */
+    int removeRanged(long[] offsets, long popTimeMs) {
+        int before = rangedCount;
+        LeaseRange range = null;
+        for (int i = 0; i < offsets.length && rangedCount > 0; i++) {
+            if (range == null || !range.contains(offsets[i])) {
+                range = rangeOf(offsets[i]);
+            }
+            if (range != null && range.popTimeMs() == popTimeMs) {
+                remove(range, offsets[i]);
+            }
+        }
+        return before - rangedCount;
+    }
+
+    /** Returns the message's lease, or null if the message is not in flight. */
+    @Nullable
+    MessageLease get(long offset) {
+        LeaseRange range = rangeOf(offset);
+        return range == null ? singles.get(offset) : split(range, offset);
+    }
+
+    /** Returns a lease for every message, unordered. */
+    Collection<MessageLease> all() {
+        while (!ranges.isEmpty()) {
+            List<MessageLease> unused = split(ranges.firstEntry().getValue());
+        }
+        return singles.values();
+    }
+
+    /** Returns the leases of the messages that are not in a range, unordered. */
+    Collection<MessageLease> singles() {
+        return singles.values();
+    }
+
+    /** Dissolves a range into leases, in offset order. */
+    List<MessageLease> split(LeaseRange range) {
+        List<MessageLease> leases = new ArrayList<>(range.count());
+        while (range.count() > 0) {
+            leases.add(split(range, range.firstOffset()));
+        }
+        return leases;
+    }
+
+    /** Returns the lowest offset in flight, or {@code endOffset} if that is lower. None is below {@code fromOffset}. */
+    long firstOffset(long fromOffset, long endOffset) {
+        long end = ranges.isEmpty()
+                ? endOffset
+                : Math.min(endOffset, ranges.firstEntry().getValue().firstOffset());
+        long offset = singles.isEmpty() ? end : fromOffset;
+        while (offset < end && !singles.containsKey(offset)) {
+            offset++;
+        }
+        return offset;
+    }
+
+    private @Nullable LeaseRange rangeOf(long offset) {
+        Map.Entry<Long, LeaseRange> below = ranges.isEmpty() ? null : ranges.floorEntry(offset);
+        return below != null && below.getValue().contains(offset) ? below.getValue() : null;
+    }
+
+    private MessageLease split(LeaseRange range, long offset) {
+        MessageLease messageLease = range.toLease(offset);
+        singles.put(offset, messageLease);
+        remove(range, offset);
+        return messageLease;
+    }
+
+    private void remove(LeaseRange range, long offset) {
+        range.remove(offset);
+        rangedCount--;
+        if (range.count() == 0) {
+            ranges.remove(range.baseOffset());
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.ClosedException;
+import io.ternmq.TernMQException;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.GroupMember.AckListener;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Sends one member's acknowledgements, as many as possible in each request. While the member's handlers are fast, they
+ * wait briefly for its next receive and share a write with that. Thread-safe.
+ */
+final class AckSender {
+    /** The longest wait for the next receive. */
+    private static final Duration DELAY_MAX = Duration.ofMillis(10);
+
+    private final PopContext context;
+
+    /** By broker, the latest request, which further acknowledgements join until it is written. */
+    private final Map<String, AckCall> latest = new ConcurrentHashMap<>();
+
+    private volatile boolean delays;
+
+    AckSender(PopContext context) {
+        this.context = context;
+    }
+
+    void ack(PopHandle handle, long offset, AckListener listener) {
+        String broker = handle.receipt().broker();
+        ServerConnection serverConnection;
+        try {
+            serverConnection = context.routes().connection(broker);
+        } catch (TernMQException unreachable) {
+            listener.onAckFailed(unreachable);
+            return;
+        }
+        boolean mayBatch = BatchAckBody.fits(handle, offset);
+        AckCall call = mayBatch ? latest.get(broker) : null;
+        if (call == null || !call.join(serverConnection, handle, offset, listener)) {
+            start(broker, new AckCall(context, serverConnection, new PendingAck(handle, offset, listener), mayBatch));
+        }
+    }
+
+    private void start(String broker, AckCall call) {
+        AckCall earlier = call.mayBatch() ? latest.put(broker, call) : null;
+        if (earlier != null) {
+            earlier.submit();
+        }
+        // Read after the put, so that a concurrent flush either finds the call or has already turned delays off.
+        if (!delays || !call.mayBatch()) {
+            call.submit();
+            return;
+        }
+        try {
+            Runnable unused = context.connections().schedule(DELAY_MAX, call::submit);
+        } catch (ClosedException closed) {
+            call.submit(); // which fails it
+        }
+    }
+
+    /**
+     * Submits the waiting acknowledgements.
+     *
+     * @param delaysNext whether later ones wait for the next flush
+     */
+    void flush(boolean delaysNext) {
+        delays = delaysNext;
+        for (AckCall call : latest.values()) {
+            call.submit();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.ternmq.client.lease;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.remoting.ReceiptHandle;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Encodes a batch acknowledgement: one bitmap of offsets for each queue of each POP response. */
+final class BatchAckBody {
+    /** Limits a bitmap, which has one bit for each offset from the queue's first one in the POP response. */
+    private static final int BITS_MAX = 8_192;
+
+    private BatchAckBody() {}
+
+    /** The messages of one queue in one POP response. */
+    private record PopKey(
+            String topic,
+            char mark,
+            long startOffset,
+            int queueId,
+            int reviveQueueId,
+            long popTimeMs,
+            long invisibleMs) {
+        static PopKey of(PopHandle one) {
+            ReceiptHandle handle = one.receipt();
+            return new PopKey(
+                    one.topic(),
+                    handle.mark(),
+                    handle.startOffset(),
+                    handle.queueId(),
+                    handle.reviveQueueId(),
+                    handle.popTimeMs(),
+                    handle.invisibleMs());
+        }
+    }
+
+    /** Returns whether a batch can hold the message. */
+    static boolean fits(PopHandle handle, long offset) {
+        long bit = offset - handle.receipt().startOffset();
+        return bit >= 0 && bit < BITS_MAX;
+    }
+
+    /** @param acks a chain in which all are for one broker and {@link #fits fit} */
+    static byte[] encode(String group, PendingAck acks) {
+        Map<PopKey, BitSet> offsets = offsets(acks);
+        return JsonText.of(json -> write(json, acks.handle().receipt().broker(), group, offsets));
+    }
+
+    private static void write(JsonGenerator json, String broker, String group, Map<PopKey, BitSet> offsets)
+            throws IOException {
+        json.writeStartObject();
+        json.writeStringField("brokerName", broker);
+        json.writeArrayFieldStart("acks");
+        for (Map.Entry<PopKey, BitSet> row : offsets.entrySet()) {
+            PopKey popKey = row.getKey();
+            json.writeStartObject();
+            json.writeStringField("c", group);
+            json.writeStringField("t", popKey.topic());
+            json.writeStringField("r", String.valueOf(popKey.mark()));
+            json.writeNumberField("so", popKey.startOffset());
+            json.writeNumberField("q", popKey.queueId());
+            json.writeNumberField("rq", popKey.reviveQueueId());
+            json.writeNumberField("pt", popKey.popTimeMs());
+            json.writeNumberField("it", popKey.invisibleMs());
+            json.writeBinaryField("b", row.getValue().toByteArray());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    /** Groups offsets by POP response. Acknowledgements of the same response are usually adjacent. */
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    private static Map<PopKey, BitSet> offsets(PendingAck acks) {
+        Map<PopKey, BitSet> offsets = new LinkedHashMap<>();
+        PendingAck one = acks;
+        while (one != null) {
+            PopHandle handle = one.handle();
+            long startOffset = handle.receipt().startOffset();
+            BitSet bits = offsets.computeIfAbsent(PopKey.of(handle), popKey -> new BitSet());
+            for (; one != null && one.handle() == handle; one = one.previous()) {
+                bits.set((int) (one.offset() - startOffset));
+            }
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,20 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.engine.GroupMember.AckListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message's acknowledgement, and the last of a chain of them.
+ *
+ * @param count the length of the chain
+ */
+record PendingAck(
+        PopHandle handle,
+        long offset,
+        AckListener listener,
+        @Nullable PendingAck previous,
+        int count) {
+    PendingAck(PopHandle handle, long offset, AckListener listener) {
+        this(handle, offset, listener, null, 1);
+    }
+}
