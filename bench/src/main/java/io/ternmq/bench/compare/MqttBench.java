@@ -131,9 +131,7 @@ public final class MqttBench {
             out.println("ulimit -n is " + filesMax + ": measuring " + count + " connections with " + heapMib
                     + " MiB, not " + connectionCount + " with " + SMALL_HEAP_MIB);
         }
-        // The default budget leaves connections and their subscriptions only 28 % of the heap.
-        String budget = "memory.budget-size=" + heapMib * 3 / 2 + "MiB";
-        try (Server server = new TernMq(tern, work, heapOf(heapMib)).start(flush, MANY_CONNECTIONS, budget)) {
+        try (Server server = new TernMq(tern, work, heapOf(heapMib)).start(flush, MANY_CONNECTIONS)) {
             awaitPort();
             double idleMib = heap(server).number("live_heap_mib").orElseThrow();
             JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));

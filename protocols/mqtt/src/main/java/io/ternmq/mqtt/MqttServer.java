@@ -168,7 +168,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /** Accepts a client of the HTTP port, on this node or another. Callable from any thread. */
-    private void adopt(Channel tunnel) {
+    void adopt(Channel tunnel) {
         int highBytes = settings.connections().writeHighBytes();
         tunnel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(highBytes / 2, highBytes));
         tunnel.pipeline().addLast(new ChannelInitializer<>() {

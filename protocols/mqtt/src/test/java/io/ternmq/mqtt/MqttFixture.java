@@ -3,6 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.Channel;
 import io.ternmq.admin.MqttAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
@@ -220,6 +221,10 @@ final class MqttFixture implements AutoCloseable {
 
     int port() {
         return Objects.requireNonNull(server).ports().get(0);
+    }
+
+    void adopt(Channel channel) {
+        Objects.requireNonNull(server).adopt(channel);
     }
 
     String uri() {

@@ -44,6 +44,12 @@ public final class MemoryAccount implements AutoCloseable {
         return new Charge(this, use);
     }
 
+    /** Returns whether a connection of that size should be charged as {@link MemoryUse#BORROWED}. */
+    public boolean lendsToConnection(long bytes) {
+        return budget.usedBytes(MemoryUse.CONNECTIONS) + bytes > budget.reservedBytes(MemoryUse.CONNECTIONS)
+                && hasCapacity(MemoryUse.BORROWED, bytes);
+    }
+
     /** Returns whether that many more bytes fit; always true for 0 or less. */
     public boolean hasCapacity(MemoryUse use, long bytes) {
         return bytes <= 0 || budget.fits(use, bytes, false);
@@ -94,7 +100,9 @@ public final class MemoryAccount implements AutoCloseable {
      * setting.
      */
     public String reportRejection(MemoryUse use) {
-        String reason = "memory budget exhausted: " + budget.usedBytes(use) / KIB + " KiB for " + use.description()
+        long usedBytes =
+                budget.usedBytes(use) + (use == MemoryUse.CONNECTIONS ? budget.usedBytes(MemoryUse.BORROWED) : 0);
+        String reason = "memory budget exhausted: " + usedBytes / KIB + " KiB for " + use.description()
                 + " (expected: room in " + MemoryBudget.SETTING + ", " + budget.sizeBytes() / KIB
                 + " KiB; it follows the heap, TERN_HEAP)";
         long nowMs = clock.time();

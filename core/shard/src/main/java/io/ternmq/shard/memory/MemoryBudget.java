@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Only work that keeps existing clients going may use the headroom, such as the first offset of an existing group.
- * Charges are estimates made by the owners of the memory; nothing is allocated here. Thread-safe and lock-free.
+ *
+ * <p>A fleet of devices needs most of the budget for connections, so {@link MemoryUse#BORROWED} may take 40 % from what
+ * the others leave unused. While it does, all uses together get no more than the budget, except that each can still
+ * have half of its reserve. At worst that overdraws the budget by a fifth, to 72 % of the heap.
+ *
+ * <p>Charges are estimates made by the owners of the memory; nothing is allocated here. Thread-safe and lock-free.
  */
 public final class MemoryBudget {
     /** The server setting that overrides the size. */
@@ -22,6 +27,7 @@ public final class MemoryBudget {
     private static final int PERCENT = 100;
     private static final int SHARED_PERCENT = 35;
     private static final int HEADROOM_PERCENT = 5;
+    private static final int BORROWED_PERCENT = 40;
 
     /**
      * The default budget, as a percentage of the heap. The rest of the heap holds the server's own objects, caches of
@@ -114,14 +120,36 @@ public final class MemoryBudget {
     }
 
     boolean fits(MemoryUse use, long bytes, boolean withHeadroom) {
-        return usedBytes(use) + bytes <= reservedBytes(use) || bytes <= balance(use, withHeadroom);
+        return usedBytes(use) + bytes <= guaranteedBytes(use) || bytes <= balance(use, withHeadroom);
+    }
+
+    private long guaranteedBytes(MemoryUse use) {
+        return usedBytes(MemoryUse.BORROWED) > 0 ? reservedBytes(use) / 2 : reservedBytes(use);
     }
 
     /** Returns the bytes still available to the use; negative if it is overdrawn. */
     long balance(MemoryUse use, boolean withHeadroom) {
+        if (use == MemoryUse.BORROWED) {
+            return Math.min(sizeBytes / PERCENT * BORROWED_PERCENT - usedBytes(use), unusedBytes(false));
+        }
+        long ownBytes = ownBalance(use, withHeadroom);
+        return usedBytes(MemoryUse.BORROWED) == 0
+                ? ownBytes
+                : Math.min(ownBytes, Math.max(unusedBytes(withHeadroom), guaranteedBytes(use) - usedBytes(use)));
+    }
+
+    private long unusedBytes(boolean withHeadroom) {
+        long bytes = sizeBytes / PERCENT * (PERCENT - (withHeadroom ? 0 : HEADROOM_PERCENT));
+        for (MemoryUse use : USES) {
+            bytes -= usedBytes(use);
+        }
+        return bytes;
+    }
+
+    private long ownBalance(MemoryUse use, boolean withHeadroom) {
         long sharedBytes = sizeBytes / PERCENT * (SHARED_PERCENT + (withHeadroom ? HEADROOM_PERCENT : 0));
         for (MemoryUse other : USES) {
-            if (other != use) {
+            if (other != use && other != MemoryUse.BORROWED) {
                 sharedBytes -= Math.max(0, usedBytes(other) - reservedBytes(other));
             }
         }

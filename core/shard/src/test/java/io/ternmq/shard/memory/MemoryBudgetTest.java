@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MemoryBudgetTest {
@@ -16,14 +17,14 @@ class MemoryBudgetTest {
     private final MemoryAccount account = budget.open(() -> 0);
 
     @ParameterizedTest
-    @EnumSource(MemoryUse.class)
+    @EnumSource(value = MemoryUse.class, names = "BORROWED", mode = EnumSource.Mode.EXCLUDE)
     void oneUseCannotTakeWhatIsReservedForTheOthers(MemoryUse greedy) {
         assertThat(account.tryCharge(greedy, account.availableBytes(greedy))).isTrue();
 
         assertThat(account.tryCharge(greedy, 1)).isFalse();
         assertThat(account.hasHeadroom(greedy, 1)).isTrue();
         for (MemoryUse other : MemoryUse.values()) {
-            if (other != greedy) {
+            if (other != greedy && other != MemoryUse.BORROWED) {
                 assertThat(account.tryCharge(other, budget.reservedBytes(other)))
                         .isTrue();
                 assertThat(account.tryCharge(other, 1)).isFalse();
@@ -31,8 +32,9 @@ class MemoryBudgetTest {
         }
     }
 
-    @Test
-    void whatIsAdmittedNeverExceedsTheBudget() {
+    @ParameterizedTest
+    @CsvSource({"false, 100000", "true, 120000"})
+    void whatIsAdmittedNeverExceedsTheBudgetExceptAfterBorrowing(boolean borrows, long bytesMax) {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
             try (MemoryAccount own = budget.open(() -> 0)) {
@@ -41,17 +43,35 @@ class MemoryBudgetTest {
                     long bytes = random.nextInt(5_000);
                     if (random.nextInt(4) == 0) {
                         own.release(use, Math.min(bytes, budget.usedBytes(use)));
-                    } else if (own.hasHeadroom(use, bytes)) {
+                    } else if ((borrows || use != MemoryUse.BORROWED) && own.hasHeadroom(use, bytes)) {
                         own.charge(use, bytes);
                     }
                     assertThat(Arrays.stream(MemoryUse.values())
                                     .mapToLong(budget::usedBytes)
                                     .sum())
                             .as("seed %d", seed)
-                            .isLessThanOrEqualTo(SIZE_BYTES);
+                            .isLessThanOrEqualTo(bytesMax);
                 }
             }
         }
+    }
+
+    @Test
+    void connectionsBorrowOnlyUnusedMemoryAndLeaveEachUseHalfOfItsReserve() {
+        assertThat(account.lendsToConnection(1)).isFalse();
+        account.charge(MemoryUse.CONNECTIONS, account.availableBytes(MemoryUse.CONNECTIONS));
+        assertThat(account.lendsToConnection(40_000)).isTrue();
+        assertThat(account.lendsToConnection(40_001)).isFalse();
+        account.charge(MemoryUse.METADATA, 12_000);
+        account.charge(MemoryUse.LEASES, 5_000);
+        assertThat(account.availableBytes(MemoryUse.BORROWED)).isEqualTo(95_000 - 43_000 - 17_000);
+
+        account.charge(MemoryUse.BORROWED, 35_000);
+
+        assertThat(account.tryCharge(MemoryUse.REQUESTS, 7_000)).isTrue();
+        assertThat(account.tryCharge(MemoryUse.REQUESTS, 1)).isFalse();
+        assertThat(account.tryCharge(MemoryUse.DELIVERIES, 5_000)).isTrue();
+        assertThat(account.reportRejection(MemoryUse.CONNECTIONS)).contains("76 KiB for connections");
     }
 
     @Test

@@ -32,9 +32,8 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
     /** @throws PacketRejection if the client is rejected before its authentication */
     void connect() {
         mqttConnections.admit(client);
-        client.charge();
         MemoryAccount memory = mqttConnections.pubSub().memory();
-        if (!memory.hasCapacity(MemoryUse.CONNECTIONS, 1)) {
+        if (!client.charge(clientId.length(), false)) {
             onRejected(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
             return;
         }

@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.channel.Channel;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.memory.DeliveryMemory;
@@ -11,7 +12,6 @@ import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.net.InetSocketAddress;
@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 final class MqttConnection implements SessionConnection {
     /**
-     * The estimated heap size of an idle connection and its session. The next constant is the additional size for TLS.
+     * The heap size of an idle connection and its session, without the characters of its client id, as measured with
+     * epoll. Whatever it buffers or subscribes to is charged then. The next constants are additions to it.
      */
-    static final int HEAP_BYTES = 2_600;
+    private static final int HEAP_BYTES = 2_250;
 
+    private static final int NIO_HEAP_BYTES = 600;
     private static final int TLS_HEAP_BYTES = 18 * 1024;
 
     /** A client may be silent for one and a half times its Keep Alive. */
@@ -38,8 +40,9 @@ final class MqttConnection implements SessionConnection {
     private final PacketReader reader;
     private final PacketWriter writer;
     private final MqttMembership mqttMembership;
-    private final Charge ownCharge;
     private final long openedMs;
+    private int ownBytes;
+    private boolean isBorrowing;
     private ClientOptions options = ClientOptions.UNKNOWN;
     private String id = "";
     private Principal login = Principal.UNAUTHENTICATED;
@@ -59,14 +62,12 @@ final class MqttConnection implements SessionConnection {
     private @Nullable TopicAliases aliases;
 
     MqttConnection(Channel channel, MqttConnections mqttConnections, PacketReader reader) {
-        MemoryAccount account = mqttConnections.pubSub().memory();
         this.reader = reader;
         this.writer = new PacketWriter(
                 channel,
                 mqttConnections.sessions().memory(),
                 mqttConnections.sessions().cache());
 
-        this.ownCharge = account.newCharge(MemoryUse.CONNECTIONS);
         this.channel = channel;
         this.mqttConnections = mqttConnections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
@@ -109,11 +110,35 @@ final class MqttConnection implements SessionConnection {
         return !isEnded && reader.isInputClosed();
     }
 
-    /** Charges the connection's own memory. Called again once TLS use and the client id are known. */
-    void charge() {
-        ownCharge.resize(HEAP_BYTES
-                + (long) Character.BYTES * id.length()
-                + (channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_HEAP_BYTES));
+    /**
+     * Charges the connection's own memory, and returns whether that is within the budget. Called again once TLS use and
+     * the client id are known.
+     */
+    boolean charge(int clientIdChars, boolean withHeadroom) {
+        releaseOwnBytes();
+        MemoryAccount memory = mqttConnections.pubSub().memory();
+        boolean hasTls = channel.pipeline().get(SslHandler.class) != null;
+        ownBytes = HEAP_BYTES
+                + Character.BYTES * clientIdChars
+                + (channel instanceof AbstractNioChannel ? NIO_HEAP_BYTES : 0)
+                + (hasTls ? TLS_HEAP_BYTES : 0);
+        // The size of a TLS engine is too uncertain to fill the heap with.
+        isBorrowing = !hasTls && memory.lendsToConnection(ownBytes);
+        boolean fits = isBorrowing
+                || (withHeadroom
+                        ? memory.hasHeadroom(MemoryUse.CONNECTIONS, ownBytes)
+                        : memory.hasCapacity(MemoryUse.CONNECTIONS, ownBytes));
+        memory.charge(ownUse(), ownBytes);
+        return fits;
+    }
+
+    private MemoryUse ownUse() {
+        return isBorrowing ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
+    }
+
+    private void releaseOwnBytes() {
+        mqttConnections.pubSub().memory().release(ownUse(), ownBytes);
+        ownBytes = 0;
     }
 
     TopicAliases aliases() {
@@ -157,7 +182,6 @@ final class MqttConnection implements SessionConnection {
         id = clientId;
         login = newLogin;
         keepAliveS = newKeepAliveS;
-        charge();
     }
 
     /** Sends the successful CONNACK, which precedes every other packet. */
@@ -519,7 +543,7 @@ final class MqttConnection implements SessionConnection {
         writer.close();
         reader.release();
         releaseSuspension();
-        ownCharge.resize(0);
+        releaseOwnBytes();
         if (aliases != null) {
             aliases.release();
         }

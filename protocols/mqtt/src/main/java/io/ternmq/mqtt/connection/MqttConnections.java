@@ -158,11 +158,10 @@ public final class MqttConnections {
         }
         // A connection may use the headroom beyond the memory budget, so that it stays open long enough to get a
         // CONNACK that reports the exhausted budget.
-        if (!memory.hasHeadroom(MemoryUse.CONNECTIONS, MqttConnection.HEAP_BYTES)) {
+        if (!connection.charge(0, true)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
         }
-        connection.charge();
         return open.add(connection);
     }
 

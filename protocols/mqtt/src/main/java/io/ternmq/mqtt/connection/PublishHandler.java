@@ -7,11 +7,9 @@ import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.node.pubsub.PublicationBatch;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +24,15 @@ final class PublishHandler {
      * The QoS 2 packet ids whose message or release is being stored. A PUBREL with one of these ids is ignored, because
      * it is early or repeated.
      */
-    private final Set<Integer> storingIds = new HashSet<>();
+    private Set<Integer> storingIds = Set.of();
 
     /** The QoS 2 packet ids that count toward the Receive Maximum: from PUBLISH until PUBCOMP or a rejection. */
-    private final Set<Integer> openIds = new HashSet<>();
+    private Set<Integer> openIds = Set.of();
 
-    /** Keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
-    private final Queue<Acknowledgement> acknowledgements = new ArrayDeque<>(0);
+    /** A linked list keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
+    private @Nullable Acknowledgement first;
 
+    private @Nullable Acknowledgement last;
     private int openQos1Count;
 
     /** The last message that was submitted since {@link #flush}, if later ones may follow it in a batch. */
@@ -67,7 +66,12 @@ final class PublishHandler {
         client.presence().published(session);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = new Acknowledgement(sent.qos(), packet.packetId(), heapBytes);
-        acknowledgements.add(acknowledgement);
+        if (last == null) {
+            first = acknowledgement;
+        } else {
+            last.next = acknowledgement;
+        }
+        last = acknowledgement;
         if (joined != null) {
             joined.waiting.add(acknowledgement);
             return;
@@ -148,7 +152,7 @@ final class PublishHandler {
         if (qos == 1) {
             openQos1Count++;
         } else if (qos == EXACTLY_ONCE && client.isV5()) {
-            openIds.add(packetId);
+            openIds = with(openIds, packetId);
         }
         int receiveMax = mqttConnections.limits().receiveMax();
         if (client.isV5() && openQos1Count + openIds.size() > receiveMax) {
@@ -168,7 +172,7 @@ final class PublishHandler {
         }
         int exactlyOnceId = content.qos() == EXACTLY_ONCE ? acknowledgement.packetId : 0;
         if (exactlyOnceId != 0) {
-            storingIds.add(exactlyOnceId);
+            storingIds = with(storingIds, exactlyOnceId);
         }
         mqttConnections.publishing().publish(sender(session), content, exactlyOnceId, acknowledgement);
     }
@@ -178,6 +182,7 @@ final class PublishHandler {
         private final int qos;
         private final int packetId;
         private final long heapBytes;
+        private @Nullable Acknowledgement next;
         private boolean suspends;
         private int reason;
 
@@ -230,12 +235,13 @@ final class PublishHandler {
             reason = outcome;
             text = detail;
             if (qos == EXACTLY_ONCE) {
-                storingIds.remove(packetId);
+                storingIds = without(storingIds, packetId);
             }
-            for (Acknowledgement first = acknowledgements.peek();
-                    first != null && first.text != null;
-                    first = acknowledgements.peek()) {
-                acknowledgements.remove().send(first.text);
+            for (Acknowledgement due = first; due != null && due.text != null; due = first) {
+                first = due.next;
+                last = first == null ? null : last;
+                due.next = null;
+                due.send(due.text);
             }
             if (suspends) {
                 client.resume();
@@ -247,7 +253,7 @@ final class PublishHandler {
             if (qos == 1) {
                 openQos1Count--;
             } else if (qos == EXACTLY_ONCE && reason != ReasonCode.SUCCESS) {
-                openIds.remove(packetId);
+                openIds = without(openIds, packetId);
             }
             if (qos > 0 && reason != ReasonCode.SUCCESS && !client.isV5()) {
                 client.close();
@@ -264,14 +270,15 @@ final class PublishHandler {
      * and the PUBCOMP was lost. Clients would treat 'Packet Identifier not found' as a failed publish.
      */
     void release(MqttSession session, int packetId) {
-        if (!storingIds.add(packetId)) {
+        if (storingIds.contains(packetId)) {
             return;
         }
+        storingIds = with(storingIds, packetId);
         mqttConnections.publishing().release(session, packetId, new Callback<>() {
             @Override
             public void onSuccess(Boolean isKnown) {
-                storingIds.remove(packetId);
-                openIds.remove(packetId);
+                storingIds = without(storingIds, packetId);
+                openIds = without(openIds, packetId);
                 client.reply(Packets.reply(client.options(), PacketType.PUBCOMP, packetId, ReasonCode.SUCCESS, ""));
             }
 
@@ -286,5 +293,16 @@ final class PublishHandler {
                 client.close();
             }
         });
+    }
+
+    /** An empty set takes no memory, because most connections are idle. */
+    private static Set<Integer> with(Set<Integer> ids, int id) {
+        Set<Integer> result = ids.isEmpty() ? new HashSet<>() : ids;
+        result.add(id);
+        return result;
+    }
+
+    private static Set<Integer> without(Set<Integer> ids, int id) {
+        return ids.isEmpty() || (ids.remove(id) && ids.isEmpty()) ? Set.of() : ids;
     }
 }

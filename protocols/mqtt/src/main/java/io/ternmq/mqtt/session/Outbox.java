@@ -26,18 +26,18 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private static final int LOAD_BATCH_SIZE = 32;
     private static final int IN_FLIGHT_MAX_WHILE_TIGHT = 4;
 
-    /**
-     * Java's collections never shrink, so a collection that has held more elements than this is replaced once it is
-     * empty.
-     */
-    private static final int RETAINED_CAPACITY = 32;
+    /** The heap size of the collections while they are in use, without their elements. */
+    private static final int COLLECTION_BYTES = 96;
+
+    /** Shared by all outboxes that have nothing waiting, and never modified. */
+    private static final Deque<MqttDelivery> NONE_WAITING = new ArrayDeque<>(0);
 
     private final SessionContext context;
     private final SessionConnection sessionConnection;
     private final int inFlightMax;
     private final @Nullable SessionQueue sessionQueue;
-    private Deque<MqttDelivery> waiting = new ArrayDeque<>(1);
-    private Map<Integer, Sent> sent = new LinkedHashMap<>(2);
+    private Deque<MqttDelivery> waiting = NONE_WAITING;
+    private Map<Integer, Sent> sent = Map.of();
     private int largestCount;
     private long deliveryBytes;
     private long chargedBytes;
@@ -102,8 +102,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
         context.cache().cancel(this);
         List<MqttDelivery> unfinished = new ArrayList<>(waiting);
         sent.values().forEach(each -> unfinished.add(each.mqttDelivery));
-        waiting.clear();
-        sent.clear();
+        waiting = NONE_WAITING;
+        sent = Map.of();
         charge();
         unfinished.forEach(mqttDelivery -> mqttDelivery.settle(false));
     }
@@ -116,6 +116,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
             return false;
         }
         mqttDelivery.sinceMs(nowMs);
+        waiting = waiting.isEmpty() ? new ArrayDeque<>(1) : waiting;
         waiting.add(mqttDelivery);
         largestCount = Math.max(largestCount, waiting.size());
         deliveryBytes += mqttDelivery.heapBytes();
@@ -279,6 +280,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     private void awaitAcknowledgement(MqttDelivery mqttDelivery, int packetId, boolean isReceived) {
         mqttDelivery.sinceMs(pumpMs());
+        sent = sent.isEmpty() ? new LinkedHashMap<>(2) : sent;
         sent.put(packetId, new Sent(mqttDelivery, isReceived));
         largestCount = Math.max(largestCount, sent.size());
         deliveryBytes += mqttDelivery.heapBytes();
@@ -351,7 +353,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     /** Handles a PUBACK, or a PUBREC with an error code. */
     void acknowledged(int packetId) {
-        Sent known = sent.remove(packetId);
+        Sent known = sent.isEmpty() ? null : sent.remove(packetId);
         if (known != null) {
             deliveryBytes -= known.mqttDelivery.heapBytes();
             known.mqttDelivery.settle(true);
@@ -414,6 +416,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
                 && mqttDelivery.group() == null
                 && dropped.add(mqttDelivery));
         dropped.forEach(mqttDelivery -> deliveryBytes -= mqttDelivery.heapBytes());
+        shrink();
         charge();
         MqttDelivery queued = waiting.peek();
         return (queued != null && queued.sinceMs() < beforeMs)
@@ -421,16 +424,15 @@ final class Outbox implements ApplicationMessageCache.Loader {
                         && sent.values().iterator().next().mqttDelivery.sinceMs() < beforeMs);
     }
 
+    /** Java's collections never shrink, so an empty one is dropped. */
     private void shrink() {
-        if (largestCount > RETAINED_CAPACITY && waiting.isEmpty() && sent.isEmpty()) {
-            waiting = new ArrayDeque<>(1);
-            sent = new LinkedHashMap<>(2);
-            largestCount = 0;
-        }
+        waiting = waiting.isEmpty() ? NONE_WAITING : waiting;
+        sent = sent.isEmpty() ? Map.of() : sent;
+        largestCount = waiting.isEmpty() && sent.isEmpty() ? 0 : largestCount;
     }
 
     private void charge() {
-        long capacityBytes = largestCount > RETAINED_CAPACITY ? (long) Long.BYTES * largestCount : 0;
+        long capacityBytes = largestCount == 0 ? 0 : COLLECTION_BYTES + (long) Long.BYTES * largestCount;
         long bytes =
                 isClosed ? 0 : deliveryBytes + capacityBytes + (sessionQueue == null ? 0 : sessionQueue.aheadBytes());
         context.memory().add(bytes - chargedBytes);

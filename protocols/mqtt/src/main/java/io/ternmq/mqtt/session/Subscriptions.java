@@ -20,9 +20,6 @@ final class Subscriptions {
     /** The heap estimate of a shared subscription's group member and its waiting receive. */
     private static final int SHARED_BYTES = 1_500;
 
-    /** The estimated heap size of the entries that count how many filters have the same first level. */
-    private static final int FIRST_LEVEL_BYTES = 100;
-
     private final Kind persistent;
     private final Kind transitory;
     private final Map<String, Integer> sharedCounts = new HashMap<>();
@@ -62,9 +59,7 @@ final class Subscriptions {
         long textBytes = (long) Character.BYTES * subscriber.options().filter().length();
         return SUBSCRIPTION_BYTES
                 + textBytes
-                + (subscriber.isShared()
-                        ? SHARED_BYTES + FilterTree.heapBytesMax(subscriber.filter())
-                        : FIRST_LEVEL_BYTES);
+                + (subscriber.isShared() ? SHARED_BYTES + FilterTree.heapBytesMax(subscriber.filter()) : 0);
     }
 
     void add(Subscriber subscriber) {

@@ -16,7 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the subscription type
  */
 public final class FilterTree<T> {
-    private static final int NODE_BYTES = 180;
+    private static final int NODE_BYTES = 110;
+
+    /** What a node's first child adds to it. */
+    private static final int CHILDREN_BYTES = 72;
+
+    /** The entries with which the log's reader counts the filters of one first level. */
+    private static final int FIRST_LEVEL_BYTES = 100;
 
     private final Node<T> root = new Node<>();
     private long heapBytes;
@@ -46,11 +52,21 @@ public final class FilterTree<T> {
 
     /** Returns an upper bound of the growth of {@link #heapBytes} from adding the filter. */
     public static long heapBytesMax(TopicFilter filter) {
-        return filter.levels().stream().mapToLong(FilterTree::nodeBytes).sum();
+        return FIRST_LEVEL_BYTES
+                + filter.levels().stream()
+                        .mapToLong(level -> CHILDREN_BYTES + nodeBytes(level))
+                        .sum();
     }
 
     private static long nodeBytes(String level) {
         return NODE_BYTES + (long) Character.BYTES * level.length();
+    }
+
+    /** Returns what a child adds to a parent that does not have it. */
+    private long childBytes(Node<T> parent, String level) {
+        return nodeBytes(level)
+                + (parent.children.isEmpty() ? CHILDREN_BYTES : 0)
+                + (parent == root ? FIRST_LEVEL_BYTES : 0);
     }
 
     public long heapBytes() {
@@ -64,9 +80,9 @@ public final class FilterTree<T> {
             Node<T> child = node.children.get(level);
             if (child == null) {
                 child = new Node<>();
+                heapBytes += childBytes(node, level);
                 node.children = node.children.isEmpty() ? new HashMap<>(2) : node.children;
                 node.children.put(level, child);
-                heapBytes += nodeBytes(level);
             }
             node = child;
         }
@@ -86,7 +102,8 @@ public final class FilterTree<T> {
             Node<T> child = node.children.get(levels.get(0));
             if (child != null && remove(child, levels.subList(1, levels.size()), value)) {
                 node.children.remove(levels.get(0));
-                heapBytes -= nodeBytes(levels.get(0));
+                node.children = node.children.isEmpty() ? Map.of() : node.children;
+                heapBytes -= childBytes(node, levels.get(0));
             }
         }
         return node.values.isEmpty() && node.children.isEmpty();

@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 final class MqttGrowth {
     private static final String QUOTA = "0x97 .*" + BUDGET;
 
+    /** Doubles the size of a connection, so that the budget ends before 16,000 open files. */
+    private static final String LONG_ID = "\u20ac".repeat(1_000);
+
     static final Dimension TOPICS =
             new Dimension("MQTT first levels, with a persistent wildcard subscriber", QUOTA, MqttGrowth::topics);
     static final Dimension SESSIONS =
@@ -32,7 +35,7 @@ final class MqttGrowth {
                     "MQTT connections",
                     QUOTA,
                     server -> repeat(
-                            i -> server.mqtt().connect("idle" + i, NONE).read().rejection())),
+                            i -> server.mqtt().connect(LONG_ID + i, NONE).read().rejection())),
             new Dimension("MQTT subscriptions", QUOTA, server -> subscriptions(server, NONE, "commands/")),
             new Dimension(
                     "MQTT wills",
