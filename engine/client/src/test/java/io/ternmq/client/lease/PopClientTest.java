@@ -9,13 +9,12 @@ import io.ternmq.StartAt;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.client.wire.LocalServer.Asked;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
@@ -45,8 +44,7 @@ class PopClientTest {
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private final LocalServer a = new LocalServer(asked -> null);
     private final LocalServer b = new LocalServer(asked -> null);
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache =
             new RouteCache(new NameServers(connections, List.of(a.address())), connections, System::nanoTime, 5_000);
     private final MemberOptions member = new MemberOptions(
@@ -74,9 +72,9 @@ class PopClientTest {
 
     @AfterEach
     void close() {
-        connections.close();
-        a.close();
+        a.close(); // first, or closing waits for responses
         b.close();
+        connections.close();
     }
 
     @Test
@@ -188,8 +186,8 @@ class PopClientTest {
                 asked -> asked.code() == RequestCode.POP_MESSAGE
                         ? new Answer(ResponseCode.SYSTEM_ERROR, Map.of())
                         : Answer.ok("{\"table\":{}}")));
-        assertThat(takeHundreds()).failsWithin(Duration.ofSeconds(10));
-        assertThat(takeHundreds()).failsWithin(Duration.ofSeconds(10));
+        assertThat(takeHundreds()).failsWithin(Duration.ofSeconds(25));
+        assertThat(takeHundreds()).failsWithin(Duration.ofSeconds(25));
         assertThat(LocalBroker.asked(a, RequestCode.POP_MESSAGE))
                 .last()
                 .satisfies(take -> assertThat(take.fields()).containsEntry("maxMsgNums", "32"));
@@ -225,7 +223,7 @@ class PopClientTest {
     }
 
     private static List<String> bodies(CompletableFuture<List<LeasedMessage>> taken) {
-        assertThat(taken).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(taken).succeedsWithin(Duration.ofSeconds(25));
         return taken.join().stream()
                 .map(lease -> new String(lease.message().body(), UTF_8))
                 .toList();

@@ -10,12 +10,11 @@ import io.ternmq.StartAt;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -35,8 +34,7 @@ class ClientRegistrationTest {
 
     private final LocalServer server = new LocalServer(asked -> null);
     private final TurnedTimer timer = new TurnedTimer();
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final ClientRegistration clientRegistration = new ClientRegistration(

@@ -5,15 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Partition;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +22,7 @@ class OffsetResetListenersTest {
             "{\"offsetTable\":{{\"brokerName\":\"a\",\"queueId\":2,\"topic\":\"orders\"}:7}}";
 
     private final LocalServer server = new LocalServer(asked -> Answer.ok(Map.of()));
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final Connections connections = TurnedConnections.timeless();
     private final OffsetResetListeners offsetResetListeners = new OffsetResetListeners(connections);
     private final List<Map<Partition, Long>> heard = new CopyOnWriteArrayList<>();
 

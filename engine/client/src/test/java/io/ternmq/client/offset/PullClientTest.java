@@ -62,9 +62,9 @@ class PullClientTest {
                 .join();
 
         nowNs.addAndGet(Duration.ofSeconds(26).toNanos());
-        assertThat(atOnce).failsWithin(Duration.ofSeconds(5));
+        assertThat(atOnce).failsWithin(Duration.ofSeconds(25));
         server.answer(pulls().get(0), new Answer(ResponseCode.PULL_OFFSET_MOVED, Map.of("nextBeginOffset", "0")));
-        assertThat(waiting).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(new ReadResponse(List.of(), 0));
+        assertThat(waiting).succeedsWithin(Duration.ofSeconds(25)).isEqualTo(new ReadResponse(List.of(), 0));
     }
 
     /** Else it would take the news from a group that was just reset. */

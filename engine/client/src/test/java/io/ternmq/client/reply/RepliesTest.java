@@ -13,19 +13,17 @@ import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.send.SendContext;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,8 +37,7 @@ class RepliesTest {
 
     private final EpochClock clock = System::currentTimeMillis;
     private final LocalServer server = new LocalServer(asked -> null);
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final Replies replies = new Replies(new Replies.Parts(

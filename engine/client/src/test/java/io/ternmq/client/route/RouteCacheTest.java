@@ -12,16 +12,14 @@ import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalServer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,8 +38,8 @@ class RouteCacheTest {
 
     private final LocalServer server =
             new LocalServer(asked -> new LocalServer.Answer(ResponseCode.TOPIC_NOT_EXIST, Map.of()));
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final TurnedConnections time = new TurnedConnections();
+    private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(new HostPort("127.0.0.1", 1), server.address())),
             connections,
@@ -81,10 +79,11 @@ class RouteCacheTest {
     void aNameServerThatSaysNothingIsPassedOver() {
         try (var gone = new LocalServer(asked -> null)) {
             var both = new NameServers(connections, List.of(gone.address(), server.address()));
-            assertThat(new RouteCache(both, connections, System::nanoTime, 50)
-                            .readable("t")
-                            .join())
-                    .isEmpty();
+            CompletableFuture<List<Partition>> first =
+                    new RouteCache(both, connections, System::nanoTime, 50).readable("t");
+            await().until(() -> !gone.asked().isEmpty());
+            time.advance(51);
+            assertThat(first.join()).isEmpty();
 
             RouteCache later = new RouteCache(
                     new NameServers(connections, List.of(gone.address(), server.address())),
@@ -115,7 +114,7 @@ class RouteCacheTest {
         CompletableFuture<?> first = routeCache.readable("t");
         await().until(() -> !server.asked().isEmpty());
         connections.close();
-        assertThat(first).failsWithin(Duration.ofSeconds(5));
+        assertThat(first).failsWithin(Duration.ofSeconds(25));
     }
 
     @Test
@@ -129,8 +128,8 @@ class RouteCacheTest {
         assertThat(routeCache.readable("t").join()).isEmpty();
         assertThat(server.asked()).hasSize(2);
         connections.close();
-        assertThat(first).failsWithin(Duration.ofSeconds(5));
-        assertThat(second).failsWithin(Duration.ofSeconds(5));
+        assertThat(first).failsWithin(Duration.ofSeconds(25));
+        assertThat(second).failsWithin(Duration.ofSeconds(25));
     }
 
     @Test

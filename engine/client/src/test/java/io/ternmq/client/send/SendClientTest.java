@@ -8,20 +8,16 @@ import io.ternmq.Partition;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -33,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SendClientTest {
 
     private final LocalServer server = new LocalServer(asked -> null);
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final TurnedConnections time = new TurnedConnections();
+    private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final SendClient sendClient = new SendClient(
@@ -42,8 +38,8 @@ class SendClientTest {
 
     @AfterEach
     void close() {
+        server.close(); // first, or closing waits for responses
         connections.close();
-        server.close();
     }
 
     @Test
@@ -67,8 +63,8 @@ class SendClientTest {
     /** As of a broker that has moved: whatever is sent there finds out. */
     @ParameterizedTest
     @MethodSource("ways")
-    void aRouteThatLedNowhereIsAskedForAnew(BiConsumer<SendClient, Partition> way) throws IOException {
-        server.behave(LocalBroker.routes(Map.of("a", nobody()), asked -> null));
+    void aRouteThatLedNowhereIsAskedForAnew(BiConsumer<SendClient, Partition> way) {
+        server.behave(LocalBroker.routes(Map.of("a", new HostPort("127.0.0.1", 1)), asked -> null));
         way.accept(sendClient, routeCache.writable("orders").join().get(0));
         await().until(() -> {
             List<Partition> unused = routeCache.writable("orders").join();
@@ -84,18 +80,14 @@ class SendClientTest {
         var impatient = new SendClient(
                 new SendContext("producers", 50, routeCache), new Bodies(4_096), System::currentTimeMillis);
 
-        assertThat(impatient.send(partition, message("one"))).failsWithin(Duration.ofSeconds(5));
+        CompletableFuture<?> sent = impatient.send(partition, message("one"));
+        await().until(() -> server.asked().size() == 2);
+        time.advance(51);
+        assertThat(sent).failsWithin(Duration.ofSeconds(25));
 
         assertThat(routeCache.writable("orders").join()).isNotEmpty();
         assertThat(LocalBroker.asked(server, RequestCode.GET_ROUTEINFO_BY_TOPIC))
                 .hasSize(2);
-    }
-
-    /** A port that was free a moment ago. */
-    private static HostPort nobody() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return new HostPort("127.0.0.1", socket.getLocalPort());
-        }
     }
 
     static List<Named<BiConsumer<SendClient, Partition>>> ways() {

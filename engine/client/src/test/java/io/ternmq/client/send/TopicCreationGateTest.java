@@ -6,16 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.BusyException;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,8 +24,7 @@ import org.junit.jupiter.api.Test;
 class TopicCreationGateTest {
 
     private final LocalServer server = new LocalServer(asked -> null);
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final TopicCreationGate topics = new TopicCreationGate(routeCache);

@@ -1,6 +1,7 @@
 package io.ternmq.client.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
@@ -9,11 +10,10 @@ import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.send.PreparedMessage;
-import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
+import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.time.Duration;
@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 class EndTransactionClientTest {
 
     private final LocalServer server = new LocalServer(asked -> null);
-    private final Connections connections = new Connections(
-            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final TurnedConnections time = new TurnedConnections();
+    private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final EndTransactionClient endTransactionClient = new EndTransactionClient(routeCache, 300);
@@ -47,9 +47,12 @@ class EndTransactionClientTest {
         HalfMessageHandle half = endTransactionClient.halfMessage(new PreparedMessage(receipt, "shop", 4_096, ""));
 
         CompletableFuture<Void> commit = half.end(Decision.COMMIT);
+        await().until(() ->
+                !LocalBroker.asked(server, RequestCode.END_TRANSACTION).isEmpty());
+        time.advance(301);
 
         assertThat(commit)
-                .failsWithin(Duration.ofSeconds(10))
+                .failsWithin(Duration.ofSeconds(25))
                 .withThrowableThat()
                 .withCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(LocalBroker.asked(server, RequestCode.END_TRANSACTION)).hasSize(1);

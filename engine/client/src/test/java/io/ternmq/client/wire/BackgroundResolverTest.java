@@ -43,18 +43,18 @@ class BackgroundResolverTest {
     void theEventLoopGoesOnWhileANameIsLookedUp() throws Exception {
         EventExecutor loop = loops.next();
         var asked = new AtomicReference<Future<InetSocketAddress>>();
-        loop.submit(() -> asked.set(resolve(loop, "slow"))).get(5, TimeUnit.SECONDS);
-        assertThat(loop.submit(() -> "served").get(5, TimeUnit.SECONDS)).isEqualTo("served");
+        loop.submit(() -> asked.set(resolve(loop, "slow"))).get(60, TimeUnit.SECONDS);
+        assertThat(loop.submit(() -> "served").get(60, TimeUnit.SECONDS)).isEqualTo("served");
         assertThat(asked.get().isDone()).isFalse();
         answered.countDown();
-        assertThat(asked.get().get(5, TimeUnit.SECONDS))
+        assertThat(asked.get().get(60, TimeUnit.SECONDS))
                 .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 80));
     }
 
     @Test
     void aNameThatNobodyKnowsFails() throws Exception {
         Future<InetSocketAddress> found = resolve(loops.next(), "nowhere");
-        assertThat(found.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(found.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(found.cause()).isInstanceOf(UnknownHostException.class);
     }
 

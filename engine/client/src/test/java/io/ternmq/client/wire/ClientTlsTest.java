@@ -70,9 +70,7 @@ class ClientTlsTest {
 
     /** What a server answers to a client that goes by these rules. */
     private static String ask(LocalServer asked, Tls tls) {
-        try (Connections connections = new Connections(
-                new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.of(tls)),
-                System::nanoTime)) {
+        try (Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
             CompletableFuture<String> answer = new Call(CODE, "ask", TIMEOUT_MS)
                     .field("v", "x")
                     .expect(connections.to(asked.address()), frame -> frame.getRequired("v"));

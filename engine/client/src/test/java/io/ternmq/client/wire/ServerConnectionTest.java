@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,11 +32,8 @@ class ServerConnectionTest {
     private static final long TIMEOUT_MS = 5_000;
 
     private final LocalServer server = new LocalServer(asked -> Answer.ok(asked.fields()));
-    private final Connections connections = connections(ConnectionLimits.DEFAULT);
-
-    private static Connections connections(ConnectionLimits limits) {
-        return new Connections(new ConnectionSettings(1, limits, Optional.empty(), Optional.empty()), System::nanoTime);
-    }
+    private final TurnedConnections time = new TurnedConnections();
+    private final Connections connections = time.open();
 
     @AfterEach
     void close() {
@@ -76,11 +72,16 @@ class ServerConnectionTest {
     void withoutAnAnswerWhatCanBeAskedAgainIsUnavailableAndTheRestUnknown() {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
-        assertThatThrownBy(() -> ask(serverConnection, "x", 50).join()).hasCauseInstanceOf(UnavailableException.class);
-        assertThatThrownBy(() -> new Call(CODE, "send", 50)
-                        .notIdempotent()
-                        .expect(serverConnection)
-                        .join())
+        CompletableFuture<String> asked = ask(serverConnection, "x", 50);
+        awaitAsked(1);
+        time.advance(51);
+        assertThatThrownBy(asked::join).hasCauseInstanceOf(UnavailableException.class);
+
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", 50).notIdempotent().expect(serverConnection);
+        awaitAsked(2);
+        time.advance(51);
+        assertThatThrownBy(sent::join)
                 .hasCauseInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("50 ms");
     }
@@ -110,14 +111,14 @@ class ServerConnectionTest {
 
     @Test
     void atTheLimitRequestsAreRefusedAsBusyAndThenTakenAgain() {
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
         server.behave(asked -> null);
-        try (Connections small =
-                connections(new ConnectionLimits(2, usual.requestBytesMax(), usual.frames(), 1_000, 10, 100))) {
+        try (Connections small = time.open(2, 1 << 20, Optional.empty())) {
             ServerConnection serverConnection = small.to(server.address());
             CompletableFuture<String> first = ask(serverConnection, "1", 200);
             CompletableFuture<String> second = ask(serverConnection, "2", 200);
             assertThatThrownBy(() -> ask(serverConnection, "3", 200).join()).hasCauseInstanceOf(BusyException.class);
+            awaitAsked(2);
+            time.advance(201);
             assertThatThrownBy(first::join).hasCauseInstanceOf(UnavailableException.class);
             assertThatThrownBy(second::join).hasCauseInstanceOf(UnavailableException.class);
             server.behave(asked -> Answer.ok(asked.fields()));
@@ -133,8 +134,10 @@ class ServerConnectionTest {
         CompletableFuture<Void> sent =
                 new Call(CODE, "send", 300).notIdempotent().expect(serverConnection);
         await().until(() -> server.asked().size() == 2);
-        connections.close();
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(connections::close);
         assertThatThrownBy(waiting::join).hasCauseInstanceOf(ClosedException.class);
+        time.advance(301);
+        closing.join();
         assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThatThrownBy(() -> ask(serverConnection, "late", TIMEOUT_MS).join())
                 .hasCauseInstanceOf(ClosedException.class);
@@ -299,11 +302,11 @@ class ServerConnectionTest {
         AtomicInteger done = new AtomicInteger();
         for (int i = 1; i <= 4; i++) {
             int underWay = i;
-            serverConnection.submit(new Counted(written, done::incrementAndGet, 1_000));
+            serverConnection.submit(new Counted(written, done::incrementAndGet, 100));
             await().until(() -> written.get() == underWay);
         }
         for (int i = 0; i < 10; i++) {
-            serverConnection.submit(new Counted(written, done::incrementAndGet, 1_000));
+            serverConnection.submit(new Counted(written, done::incrementAndGet, 100));
         }
         String other = new Call(CODE + 1, "ask", TIMEOUT_MS)
                 .field("v", "meanwhile")
@@ -311,6 +314,9 @@ class ServerConnectionTest {
                 .join();
         assertThat(other).isEqualTo("meanwhile");
         assertThat(written).hasValue(4);
+        time.advance(101);
+        await().until(() -> written.get() > 4);
+        time.advance(101);
         await().until(() -> done.get() == 14);
         assertThat(written).hasValue(5);
     }
@@ -350,31 +356,30 @@ class ServerConnectionTest {
 
     @Test
     void timeOutsAreMeasuredByTheClockThatNobodySets() {
-        AtomicLong nowNs = new AtomicLong(-1_000);
+        time.advance(-1);
         server.behave(asked -> null);
-        try (Connections turned = turnedBy(nowNs)) {
+        try (Connections turned = time.open()) {
             CompletableFuture<String> answer = ask(turned.to(server.address()), "x", 60_000);
             await().until(() -> server.asked().size() == 1);
-            nowNs.addAndGet(Duration.ofSeconds(61).toNanos());
-            assertThat(answer).failsWithin(Duration.ofSeconds(5));
+            time.advance(61_000);
+            assertThat(answer).failsWithin(Duration.ofSeconds(25));
         }
     }
 
     @Test
     void aServerThatHasGoneIsNoticedByWhoWaitsForMessages() {
-        AtomicLong nowNs = new AtomicLong();
         server.behave(asked -> null);
-        try (Connections turned = turnedBy(nowNs)) {
+        try (Connections turned = time.open()) {
             ServerConnection serverConnection = turned.to(server.address());
             CompletableFuture<Void> message =
                     new Call(CODE, "take", TIMEOUT_MS).longPoll(60_000).expect(serverConnection);
             awaitAsked(1);
-            nowNs.addAndGet(Duration.ofMillis(KeepAlive.LONG_POLL_IDLE_MS_MAX).toNanos());
+            time.advance(KeepAlive.LONG_POLL_IDLE_MS_MAX);
             awaitAsked(2);
             assertThat(message).isNotDone();
 
-            nowNs.addAndGet(Duration.ofMillis(KeepAlive.PING_TIMEOUT_MS).toNanos());
-            assertThat(message).failsWithin(Duration.ofSeconds(5));
+            time.advance(KeepAlive.PING_TIMEOUT_MS);
+            assertThat(message).failsWithin(Duration.ofSeconds(25));
             assertThat(serverConnection.isUnresponsive()).isTrue();
 
             server.behave(asked -> Answer.ok(asked.fields()));
@@ -385,14 +390,13 @@ class ServerConnectionTest {
 
     @Test
     void aServerThatTakesItsTimeIsKeptWhileItSaysThatItIsThere() {
-        AtomicLong nowNs = new AtomicLong();
         server.behave(asked -> asked.code() == CODE ? null : Answer.ok(asked.fields()));
-        try (Connections turned = turnedBy(nowNs)) {
+        try (Connections turned = time.open()) {
             ServerConnection serverConnection = turned.to(server.address());
             CompletableFuture<String> slow = ask(serverConnection, "slow", 60_000);
             awaitAsked(1);
             for (int i = 1; i < 5; i++) {
-                nowNs.addAndGet(Duration.ofMillis(KeepAlive.IDLE_MS_MAX).toNanos());
+                time.advance(KeepAlive.IDLE_MS_MAX);
                 awaitAsked(2 * i);
                 // Answered behind the question, so the question's answer is read by then, too.
                 new Call(CODE + 1, "look", TIMEOUT_MS).expect(serverConnection).join();
@@ -400,11 +404,6 @@ class ServerConnectionTest {
             server.answer(server.asked().element(), Answer.ok(Map.of("v", "slow")));
             assertThat(slow.join()).isEqualTo("slow");
         }
-    }
-
-    private static Connections turnedBy(AtomicLong nowNs) {
-        return new Connections(
-                new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), nowNs::get);
     }
 
     private void awaitAsked(int count) {
@@ -416,7 +415,10 @@ class ServerConnectionTest {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
         CompletableFuture<Void> waiting = new Call(CODE, "wait", TIMEOUT_MS).expect(serverConnection);
-        assertThatThrownBy(() -> ask(serverConnection, "x", 100).join()).hasCauseInstanceOf(UnavailableException.class);
+        CompletableFuture<String> late = ask(serverConnection, "x", 100);
+        awaitAsked(2);
+        time.advance(101);
+        assertThatThrownBy(late::join).hasCauseInstanceOf(UnavailableException.class);
         assertThatThrownBy(waiting::join)
                 .hasCauseInstanceOf(UnavailableException.class)
                 .hasMessageContaining("connection");
@@ -432,6 +434,7 @@ class ServerConnectionTest {
         CompletableFuture<Void> late = new Call(CODE + 1, "wait", 300).expect(serverConnection);
         await().until(() -> server.asked().size() == 1);
         assertThat(ask(serverConnection, "x", TIMEOUT_MS).join()).isEqualTo("x");
+        time.advance(301);
         assertThatThrownBy(late::join).hasCauseInstanceOf(UnavailableException.class);
         assertThat(ask(serverConnection, "y", TIMEOUT_MS).join()).isEqualTo("y");
         assertThat(server.connected()).isOne();
@@ -439,21 +442,21 @@ class ServerConnectionTest {
 
     @Test
     void whatAServerDoesNotReadWaitsWhereItIsCounted() {
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
-        try (Connections small =
-                connections(new ConnectionLimits(1_000, 4 * OneWay.BYTES, usual.frames(), 1_000, 10, 100))) {
+        try (Connections small = time.open(1_000, 4 * OneWay.BYTES, Optional.empty())) {
             ServerConnection serverConnection = small.to(server.address());
             ask(serverConnection, "x", TIMEOUT_MS).join();
             server.reads(false);
             AtomicInteger written = new AtomicInteger();
             AtomicInteger refused = new AtomicInteger();
+            AtomicInteger submitted = new AtomicInteger();
             await().pollInterval(Duration.ofMillis(5)).until(() -> {
+                submitted.incrementAndGet();
                 serverConnection.submit(new OneWay(written, refused));
                 return refused.get() > 0;
             });
             assertThat(written.get()).isLessThan(100);
             server.reads(true);
-            await().until(() -> server.asked().size() == 1 + written.get());
+            awaitAsked(1 + submitted.get() - refused.get());
             serverConnection.submit(new OneWay(written, refused));
             assertThat(ask(serverConnection, "y", TIMEOUT_MS).join()).isEqualTo("y");
             assertThat(refused).hasValue(1);

@@ -1,0 +1,32 @@
+package io.ternmq.client.wire;
+
+import io.ternmq.Tls;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Opens connections on a clock that the test turns, so that a slow machine causes neither timeouts nor pings. */
+public final class TurnedConnections {
+    private final AtomicLong nowNs = new AtomicLong();
+
+    /** Opens connections whose requests never time out. */
+    public static Connections timeless() {
+        return new TurnedConnections().open();
+    }
+
+    public Connections open() {
+        return open(
+                ConnectionLimits.DEFAULT.requestsMax(), ConnectionLimits.DEFAULT.requestBytesMax(), Optional.empty());
+    }
+
+    Connections open(int requestsMax, long requestBytesMax, Optional<Tls> tls) {
+        // Netty measures the connect timeout in real time.
+        var limits =
+                new ConnectionLimits(requestsMax, requestBytesMax, ConnectionLimits.DEFAULT.frames(), 60_000, 10, 100);
+        return new Connections(new ConnectionSettings(1, limits, Optional.empty(), tls), nowNs::get);
+    }
+
+    public void advance(long ms) {
+        nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+}
