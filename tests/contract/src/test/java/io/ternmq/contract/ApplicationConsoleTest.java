@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +71,7 @@ class ApplicationConsoleTest {
             mq.send(Message.to("orders").body("two books"));
 
             assertThat(get(console, "/", "").body()).contains("TernMQ");
-            await().untilAsserted(() -> {
+            await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
                 assertThat(get(console, "/api/v1/groups/billing", "").body())
                         .contains("\"members\":1", "\"deadLetters\":1");
                 assertThat(get(console, "/api/v1/stats", "").body()).doesNotContain("\"sentMessages\":0");

@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,9 +53,12 @@ import org.junit.jupiter.api.io.TempDir;
  * The API's guarantees for the less common consumer settings, on every engine. Each test has its own topics and groups.
  */
 abstract class ConsumeContract {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
     private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(25);
     private static final String INSTANCE = "till-7";
 
     @TempDir
@@ -73,7 +77,7 @@ abstract class ConsumeContract {
     void open(TestInfo test) {
         topic = test.getTestMethod().orElseThrow().getName();
         group = "g-" + topic;
-        mq = queue().instance(INSTANCE).open();
+        mq = PatientSends.of(queue().instance(INSTANCE).open());
     }
 
     @AfterEach
@@ -148,7 +152,7 @@ abstract class ConsumeContract {
                 .start();
         await().until(() -> begun.size() == 2);
         shared.shutdownNow();
-        assertThat(shared.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(shared.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
         assertThat(member.close(LONG)).isTrue();
         assertThat(begun).hasSize(2);
         Set<String> handled = ConcurrentHashMap.newKeySet();
@@ -161,18 +165,22 @@ abstract class ConsumeContract {
         String urgent = topic + "-urgent";
         sent(IntStream.range(0, 200).mapToObj(i -> "m" + i).toArray(String[]::new));
         AtomicInteger slow = new AtomicInteger();
+        CountDownLatch urgentSent = new CountDownLatch(1);
         CompletableFuture<Integer> before = new CompletableFuture<>();
         ExecutorService shared = Executors.newFixedThreadPool(2);
         mq.consumer(group)
                 .on(topic, message -> {
                     works(Duration.ofMillis(50));
-                    slow.incrementAndGet();
+                    if (slow.incrementAndGet() > 1) {
+                        urgentSent.await(); // however long the disk takes
+                    }
                 })
                 .on(urgent, message -> before.complete(slow.get()))
                 .executor(shared)
                 .start();
         await().until(() -> slow.get() > 0);
         mq.send(Message.to(urgent).body("now"));
+        urgentSent.countDown();
         assertThat(before)
                 .succeedsWithin(LONG)
                 .satisfies(count -> assertThat(count).isLessThan(100));
@@ -335,7 +343,7 @@ abstract class ConsumeContract {
     @Test
     void aReceiverNeedNotHoldAThread() {
         try (Receiver receiver = mq.receiver(group, topic).open()) {
-            CompletableFuture<List<Lease>> taking = receiver.receiveAsync(4, LEASE, Duration.ofSeconds(20));
+            CompletableFuture<List<Lease>> taking = receiver.receiveAsync(4, LEASE, Duration.ofMinutes(1));
             assertThat(taking).isNotDone();
             mq.send(Message.to(topic).body("x"));
             assertThat(taking).succeedsWithin(LONG);

@@ -164,6 +164,7 @@ abstract class LaneContract extends TopicContract {
             Message message = Message.to(topic).orderingGroup("a").body(Integer.toString(i));
             mq.send(i % 3 == 0 ? message.lane("blue") : message);
             if (i == 30) {
+                await().until(() -> !blue.received.isEmpty());
                 lane.close();
             }
         }

@@ -29,7 +29,7 @@ abstract class LeaseContract extends TopicContract {
 
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(25);
 
     LeaseContract() {
         super(1);

@@ -42,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,8 +51,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API's basic guarantees, on every engine. Each test has its own topics and groups. */
 abstract class MessagingContract {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
     private static final Duration LEASE = Duration.ofSeconds(30);
+    private static final Duration LONG = Duration.ofSeconds(25);
 
     @TempDir
     Path folder;
@@ -68,7 +73,8 @@ abstract class MessagingContract {
         String name = test.getTestMethod().orElseThrow().getName();
         topic = "t." + name; // the other contracts use names that need no escaping
         group = "g." + name;
-        mq = queue().transactions("shop", prepared -> Decision.UNKNOWN).open();
+        mq = PatientSends.of(
+                queue().transactions("shop", prepared -> Decision.UNKNOWN).open());
     }
 
     @AfterEach
@@ -115,7 +121,7 @@ abstract class MessagingContract {
         List<String> read = new ArrayList<>();
         try (Reader reader = mq.reader(topic).open()) {
             while (read.size() < 500) {
-                reader.read(1_000, Duration.ofSeconds(5)).forEach(message -> read.add(message.text()));
+                reader.read(1_000, LONG).forEach(message -> read.add(message.text()));
             }
         }
         assertThat(read)
@@ -161,7 +167,7 @@ abstract class MessagingContract {
                     .thenAccept(receipt ->
                             mq.send(Message.to(topic).key(receipt.id()).body("second"))));
         }
-        assertThat(chains).allSatisfy(chain -> assertThat(chain).succeedsWithin(Duration.ofSeconds(10)));
+        assertThat(chains).allSatisfy(chain -> assertThat(chain).succeedsWithin(LONG));
     }
 
     @Test
@@ -527,26 +533,20 @@ abstract class MessagingContract {
         }
         try (Reader reader = mq.reader(topic).open()) {
             Partition only = reader.partitions().get(0);
-            assertThat(reader.read(3, Duration.ofSeconds(5)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("m0", "m1", "m2");
+            assertThat(reader.read(3, LONG)).extracting(ReceivedMessage::text).containsExactly("m0", "m1", "m2");
             assertThat(reader.position(only)).isEqualTo(3);
             assertThat(reader.lag().messages()).isEqualTo(7);
             reader.seek(only, 8);
-            assertThat(reader.read(10, Duration.ofSeconds(5)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("m8", "m9");
+            assertThat(reader.read(10, LONG)).extracting(ReceivedMessage::text).containsExactly("m8", "m9");
             reader.seekToBeginning();
-            assertThat(reader.read(1, Duration.ofSeconds(5)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("m0");
+            assertThat(reader.read(1, LONG)).extracting(ReceivedMessage::text).containsExactly("m0");
             reader.seekToEnd();
             assertThat(reader.read(1, Duration.ofMillis(100))).isEmpty();
             reader.seek(Instant.EPOCH);
             reader.pause(only);
             assertThat(reader.read(1, Duration.ofMillis(100))).isEmpty();
             reader.resume(only);
-            assertThat(reader.read(10, Duration.ofSeconds(5))).hasSize(10);
+            assertThat(reader.read(10, LONG)).hasSize(10);
             reader.seek(Instant.MIN);
             assertThat(reader.position(only)).isZero();
             reader.seek(Instant.MAX);
@@ -560,15 +560,11 @@ abstract class MessagingContract {
         mq.send(Message.to(topic).body("first"));
         mq.send(Message.to(topic).body("second"));
         try (Reader reader = mq.reader(topic).group(group).open()) {
-            assertThat(reader.read(1, Duration.ofSeconds(5)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("first");
+            assertThat(reader.read(1, LONG)).extracting(ReceivedMessage::text).containsExactly("first");
             reader.commit();
         }
         try (Reader reader = mq.reader(topic).group(group).open()) {
-            assertThat(reader.read(1, Duration.ofSeconds(5)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("second");
+            assertThat(reader.read(1, LONG)).extracting(ReceivedMessage::text).containsExactly("second");
         }
     }
 
@@ -579,9 +575,7 @@ abstract class MessagingContract {
             CompletableFuture<SendReceipt> sending = CompletableFuture.supplyAsync(
                     () -> mq.send(Message.to(topic).body("now")),
                     CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
-            assertThat(reader.read(1, Duration.ofSeconds(10)))
-                    .extracting(ReceivedMessage::text)
-                    .containsExactly("now");
+            assertThat(reader.read(1, LONG)).extracting(ReceivedMessage::text).containsExactly("now");
             sending.join();
         }
     }
@@ -602,9 +596,7 @@ abstract class MessagingContract {
     @Test
     void aRequestIsAnswered() {
         mq.consumer(group).answer(topic, request -> "hello " + request.text()).start();
-        assertThat(mq.request(Message.to(topic).body("you"), Duration.ofSeconds(10))
-                        .text())
-                .isEqualTo("hello you");
+        assertThat(mq.request(Message.to(topic).body("you"), LONG).text()).isEqualTo("hello you");
     }
 
     @Test

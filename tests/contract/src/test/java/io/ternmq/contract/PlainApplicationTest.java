@@ -64,8 +64,13 @@ class PlainApplicationTest {
         final class Main {
             public static void main(String[] addresses) {
                 for (String address : addresses) {
-                    try (TernMQ mq = TernMQ.open(address)) {
-                        String topic = mq.send(Message.to("orders").body("x")).partition().topic();
+                    var builder = TernMQ.at(address);
+                    if (address.startsWith("tern:")) {
+                        builder = builder.set("request.timeout", "30s");
+                    }
+                    try (TernMQ mq = builder.open()) {
+                        String topic = mq.producer().timeout(java.time.Duration.ofSeconds(30)).open()
+                                .send(Message.to("orders").body("x")).partition().topic();
                         System.out.println(address + ": sent to " + topic);
                     }
                 }

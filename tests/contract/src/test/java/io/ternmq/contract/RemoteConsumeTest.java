@@ -92,6 +92,6 @@ class RemoteConsumeTest extends ConsumeContract {
 
     @Override
     TernMQBuilder queue() {
-        return TernMQ.at(SERVER.address());
+        return SERVER.queue();
     }
 }

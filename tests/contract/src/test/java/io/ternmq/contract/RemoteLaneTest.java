@@ -1,6 +1,5 @@
 package io.ternmq.contract;
 
-import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +11,6 @@ class RemoteLaneTest extends LaneContract {
 
     @Override
     TernMQBuilder queue() {
-        return TernMQ.at(SERVER.address());
+        return SERVER.queue();
     }
 }

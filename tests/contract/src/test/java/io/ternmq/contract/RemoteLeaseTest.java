@@ -86,6 +86,6 @@ class RemoteLeaseTest extends LeaseContract {
 
     @Override
     TernMQBuilder queue() {
-        return TernMQ.at(SERVER.address());
+        return SERVER.queue();
     }
 }

@@ -1,6 +1,5 @@
 package io.ternmq.contract;
 
-import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,7 +12,7 @@ class RemoteSendTest extends SendContract {
 
     @Override
     TernMQBuilder queue() {
-        return TernMQ.at(SERVER.address());
+        return SERVER.queue();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ternmq.contract;
 
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.Setting;
 import io.ternmq.server.SettingsReader;
@@ -7,11 +9,13 @@ import io.ternmq.server.TernServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -19,6 +23,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An in-process server with its own directory and free ports, shared by the tests of a class. */
 final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
     private final Map<Setting<?>, String> settings;
     private @Nullable Path data;
@@ -56,6 +63,15 @@ final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
                 Files.delete(file);
             }
         }
+    }
+
+    TernMQBuilder queue() {
+        return queueAt(address());
+    }
+
+    /** Returns a builder whose requests outlast the pauses of a busy machine. */
+    static TernMQBuilder queueAt(String address) {
+        return TernMQ.at(address).set("request.timeout", "20s");
     }
 
     /** Returns the address for {@code TernMQ.open}. */

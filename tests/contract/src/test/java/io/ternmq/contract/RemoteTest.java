@@ -67,6 +67,6 @@ class RemoteTest extends MessagingContract {
 
     @Override
     TernMQBuilder queue() {
-        return TernMQ.at(SERVER.address());
+        return SERVER.queue();
     }
 }

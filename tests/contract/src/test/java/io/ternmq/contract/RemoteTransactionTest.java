@@ -18,13 +18,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RemoteTransactionTest {
 
     @RegisterExtension
-    static final RemoteServer SERVER = new RemoteServer(
-            Map.of(ServerSetting.TRANSACTION_TIMEOUT, "50ms", ServerSetting.TRANSACTION_CHECK_INTERVAL, "100ms"));
+    static final RemoteServer SERVER = new RemoteServer(Map.of(
+            ServerSetting.TRANSACTION_TIMEOUT,
+            "50ms",
+            ServerSetting.TRANSACTION_CHECK_INTERVAL,
+            "100ms",
+            ServerSetting.TRANSACTION_CHECK_MAX,
+            "10000"));
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
 
     private TernMQ open(Decision decision) {
-        return TernMQ.at(SERVER.address())
+        return SERVER.queue()
                 .transactions("shop", prepared -> {
                     asked.add(prepared.text());
                     return decision;

@@ -64,8 +64,8 @@ class RetentionContractTest {
     private static final Map<Setup, TernMQ> QUEUES = new EnumMap<>(Setup.class);
     private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
 
-    /** Fixed, because nodes and shards find each other by their ports; below the range that systems hand out. */
-    private static final int PORT = 15_200;
+    /** Fixed, because nodes and shards find each other by their ports; in a range that neither the system nor other modules use. */
+    private static final int PORT = 14_200;
 
     @TempDir
     static Path folder;
@@ -97,9 +97,9 @@ class RetentionContractTest {
             QUEUES.put(setup, start(setup));
             OPENED.push(QUEUES.get(setup));
         }
-        mq = QUEUES.get(setup);
+        mq = PatientSends.of(QUEUES.get(setup));
         admin = mq.admin();
-        server = EngineMQ.engineOf(mq).serverAdmin();
+        server = EngineMQ.engineOf(QUEUES.get(setup)).serverAdmin();
         admin.putTopic(topic, 1);
     }
 
@@ -112,7 +112,8 @@ class RetentionContractTest {
                 TernServer started =
                         TernServer.start(settings(setup.name(), port, "server.shards", port == 0 ? "1" : "2"));
                 OPENED.push(started);
-                yield TernMQ.open("tern://127.0.0.1:" + started.nameServerPort());
+                yield RemoteServer.queueAt("tern://127.0.0.1:" + started.nameServerPort())
+                        .open();
             }
             case CLUSTER -> cluster();
             default ->
@@ -135,7 +136,7 @@ class RetentionContractTest {
         for (Future<ClusteredServer> node : starting) {
             OPENED.push(node.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         }
-        TernMQ queue = TernMQ.open("tern://" + nodes);
+        TernMQ queue = RemoteServer.queueAt("tern://" + nodes).open();
         await().atMost(PATIENCE).until(() -> queue.admin().health().status() != Health.Status.DOWN);
         await().atMost(PATIENCE)
                 .ignoreExceptions()
@@ -152,6 +153,7 @@ class RetentionContractTest {
                 .text("mqtt.enabled", "false", "test")
                 .text("http.enabled", "false", "test")
                 .text("backup.destination", folder.resolve(name + "-backups").toString(), "test")
+                .text("cluster.election-timeout", "5s", "test")
                 .text(key, value, "test")
                 .settings();
     }
@@ -318,7 +320,8 @@ class RetentionContractTest {
                 .isEmpty();
 
         try (TernServer restored = TernServer.start(settings("restored", PORT + 160, "server.shards", "2"));
-                TernMQ queue = TernMQ.open("tern://127.0.0.1:" + restored.nameServerPort())) {
+                TernMQ queue = RemoteServer.queueAt("tern://127.0.0.1:" + restored.nameServerPort())
+                        .open()) {
             admin = queue.admin();
             assertThat(stored(topic)).hasSize(6).containsOnly("kept");
         }

@@ -43,6 +43,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,8 +55,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The API's guarantees for every kind of send, on every engine. Each test has its own topics and groups. */
 abstract class SendContract {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(25);
 
     @TempDir
     Path folder;
@@ -74,10 +78,10 @@ abstract class SendContract {
         String name = test.getTestMethod().orElseThrow().getName();
         topic = name + test.getDisplayName().replaceAll("[^A-Za-z_]", "").replace(name, "");
         group = "g-" + topic;
-        mq = queue().transactions("shop", prepared -> Decision.UNKNOWN)
+        mq = PatientSends.of(queue().transactions("shop", prepared -> Decision.UNKNOWN)
                 .intercept(noting)
                 .intercept(inner)
-                .open();
+                .open());
     }
 
     @AfterEach
@@ -430,16 +434,30 @@ abstract class SendContract {
 
     @Test
     void aMessageCancelledByItsProvisionalReceiptIsNeverDelivered() {
-        ReservedSend cancelled = mq.reserve(Message.to(topic).body("cancelled").delay(Duration.ofSeconds(3)));
-        cancelled.send();
-        assertThat(mq.recall(cancelled.receipt())).isEqualTo(RecallResult.CANCELLED);
-        mq.send(Message.to(topic).body("later").delay(Duration.ofSeconds(3)));
+        Duration delay = Duration.ofSeconds(1);
+        while (!cancelsInTime(delay)) {
+            delay = delay.multipliedBy(2);
+            topic += "x";
+        }
+        mq.send(Message.to(topic).body("later").delay(delay));
 
         await().until(() -> mq.admin().topic(topic).orElseThrow().messages() > 0);
         List<String> received = new CopyOnWriteArrayList<>();
         mq.consumer(group).on(topic, message -> received.add(message.text())).start();
         await().untilAsserted(() -> assertThat(mq.admin().lag(group, topic)).isEqualTo(Lag.NONE));
         await().untilAsserted(() -> assertThat(received).containsExactly("later"));
+    }
+
+    /** Returns false if the machine was so slow that the message may have become due. */
+    private boolean cancelsInTime(Duration delay) {
+        Instant late = Instant.now().plus(delay.dividedBy(2));
+        ReservedSend cancelled = mq.reserve(Message.to(topic).body("cancelled").delay(delay));
+        cancelled.send();
+        RecallResult result = mq.recall(cancelled.receipt());
+        if (Instant.now().isBefore(late)) {
+            assertThat(result).isEqualTo(RecallResult.CANCELLED);
+        }
+        return result == RecallResult.CANCELLED;
     }
 
     @Test

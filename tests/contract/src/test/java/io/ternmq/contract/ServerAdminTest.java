@@ -103,16 +103,17 @@ class ServerAdminTest {
     @interface OnEachEngine {}
 
     private void open(Setup setup, int partitions) {
-        mq = QUEUES.computeIfAbsent(
+        TernMQ shared = QUEUES.computeIfAbsent(
                 setup,
                 missing -> (setup == Setup.SERVER
-                                ? TernMQ.at(SERVER.address())
+                                ? SERVER.queue()
                                 : DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "admin_")
                                         .set("poll", "20ms")
                                         .set("beat", "1s"))
                         .transactions("shop", message -> Decision.UNKNOWN)
                         .open());
-        admin = EngineMQ.engineOf(mq).serverAdmin();
+        mq = PatientSends.of(shared);
+        admin = EngineMQ.engineOf(shared).serverAdmin();
         admin.topics().create(topic, partitions(partitions));
     }
 

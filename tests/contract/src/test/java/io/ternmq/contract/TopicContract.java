@@ -3,6 +3,8 @@ package io.ternmq.contract;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -10,6 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gives each test an open instance, and its own topic and group. */
 abstract class TopicContract {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
     @TempDir
     Path folder;
@@ -30,7 +35,7 @@ abstract class TopicContract {
     void open(TestInfo test) {
         topic = test.getTestMethod().orElseThrow().getName();
         group = "g-" + topic;
-        mq = queue().open();
+        mq = PatientSends.of(queue().open());
         mq.admin().putTopic(topic, partitions);
     }
 

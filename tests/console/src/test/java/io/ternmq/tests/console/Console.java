@@ -85,10 +85,10 @@ final class Console implements AutoCloseable {
 
     /** One node, which replicates two shards through Raft. A restart needs the same ports, so they follow from the folder. */
     private static Console cluster(SettingsReader reader) throws IOException {
-        int port = 21_000
+        int port = 30_000
                 + 30
                         * Math.floorMod(
-                                reader.settings().get(ServerSetting.DATA_DIR).hashCode(), 300);
+                                reader.settings().get(ServerSetting.DATA_DIR).hashCode(), 90);
         ClusteredServer node = ClusteredServer.start(reader.text("broker.port", "" + port, "test")
                 .text("http.port", "" + (port - 3), "test")
                 .text("grpc.enabled", "false", "test")
