@@ -93,7 +93,7 @@ final class ClusterClients implements Closeable {
     }
 
     <T> T administer(Question<T> question) throws Exception {
-        var admin = new DefaultMQAdminExt();
+        var admin = new DefaultMQAdminExt(START_TIMEOUT_MS);
         admin.setNamesrvAddr(addresses());
         admin.setVipChannelEnabled(false);
         admin.setInstanceName(GrpcClients.unique("admin"));

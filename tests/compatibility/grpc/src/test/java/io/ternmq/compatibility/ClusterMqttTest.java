@@ -45,7 +45,7 @@ class ClusterMqttTest {
     private final String topic = GrpcClients.unique("sensors");
     private final List<Process> clients = new ArrayList<>();
     private final DefaultMQProducer producer = new DefaultMQProducer(GrpcClients.unique("producers"));
-    private final DefaultMQAdminExt admin = new DefaultMQAdminExt();
+    private final DefaultMQAdminExt admin = new DefaultMQAdminExt(TIMEOUT_MS);
     private List<ServerProcess> nodes = List.of();
 
     @AfterEach

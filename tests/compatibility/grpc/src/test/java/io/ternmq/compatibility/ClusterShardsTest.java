@@ -41,7 +41,7 @@ class ClusterShardsTest {
 
     private final Map<String, Integer> consumed = new ConcurrentHashMap<>();
     private List<ServerProcess> nodes = List.of();
-    private final DefaultMQAdminExt admin = new DefaultMQAdminExt();
+    private final DefaultMQAdminExt admin = new DefaultMQAdminExt(TIMEOUT_MS);
     private final DefaultMQProducer producer = new DefaultMQProducer(GrpcClients.unique("producers"));
     private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GrpcClients.unique("group"));
 

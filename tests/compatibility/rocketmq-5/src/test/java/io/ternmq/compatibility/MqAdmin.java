@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -46,10 +47,19 @@ final class MqAdmin implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 MqAdmin.class.getName(),
                 address);
-        return new MqAdmin(new ProcessBuilder(command)
+        var started = new MqAdmin(new ProcessBuilder(command)
                 .directory(Path.of("target").toFile()) // some commands leave files where they run
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
+        try {
+            // On a busy machine, loading the classes for a first request takes longer than mqadmin's fixed timeout.
+            Waiting.within(Duration.ofMinutes(2))
+                    .until(() -> started.run("clusterList").contains("broker-a"));
+        } catch (RuntimeException e) {
+            started.close();
+            throw e;
+        }
+        return started;
     }
 
     /** Runs one command to its end. @return what it printed, errors included */

@@ -332,8 +332,6 @@ class MqAdminTest {
                     "accessKey: " + kept.getProperty("user") + "\nsecretKey: " + kept.getProperty("secret") + "\n");
             String at = server.address();
             try (MqAdmin admin = MqAdmin.start(at, home)) {
-                Waiting.soon()
-                        .until(() -> admin.run("listUser", "-b", at).contains("admin")); // a first answer takes long
                 assertThat(admin.run("createUser", "-b", at, "-u", "shop", "-p", "shops-password", "-t", "Normal"))
                         .contains("success");
                 assertThat(admin.run(
