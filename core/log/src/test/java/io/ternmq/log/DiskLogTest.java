@@ -10,6 +10,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,7 @@ class DiskLogTest {
             write(log, 0, COUNT / 2);
             log.fsyncInBackground();
             long end = log.endPosition();
-            await().until(() -> log.durablePosition() >= end);
+            await().atMost(Duration.ofSeconds(25)).until(() -> log.durablePosition() >= end);
         }
         try (CommitLog log = open()) {
             assertThat(count(log)).isEqualTo(COUNT / 2);
@@ -119,7 +120,7 @@ class DiskLogTest {
             write(log, 0, COUNT);
             Path aside = folder.resolveSibling(folder.getFileName() + "-aside");
             Files.move(folder, aside);
-            await().untilAtomic(told, notNullValue());
+            await().atMost(Duration.ofSeconds(25)).untilAtomic(told, notNullValue());
             Files.move(aside, folder);
             assertThat(told.get()).hasMessageContaining("directory").hasMessageContaining(folder.toString());
             assertThatThrownBy(() -> write(log, 0, 10)).isInstanceOf(LogFailedException.class);

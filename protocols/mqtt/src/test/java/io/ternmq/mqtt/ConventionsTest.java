@@ -15,12 +15,11 @@ import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ternmq.log.FreePorts;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,10 +81,7 @@ class ConventionsTest {
                 .findFirst()
                 .orElse(null);
         assumeTrue(program != null, "mosquitto is not installed");
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.take();
         Path configuration = Files.writeString(
                 files.resolve("mosquitto.conf"),
                 "listener " + port + " 127.0.0.1\nallow_anonymous true\n" + String.join("\n", lines) + "\n");

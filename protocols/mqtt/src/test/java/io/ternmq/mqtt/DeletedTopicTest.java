@@ -11,10 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages are freed with their topic, also those stored without a topic id by earlier versions. */
+@Execution(ExecutionMode.CONCURRENT)
 class DeletedTopicTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

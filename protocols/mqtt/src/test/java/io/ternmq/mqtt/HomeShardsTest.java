@@ -27,11 +27,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What MQTT clients publish is spread over three shards, whose leaders change, lag and lose requests. */
+@Execution(ExecutionMode.CONCURRENT)
 class HomeShardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SHARDS = 3;

@@ -58,7 +58,7 @@ class MemoryReleaseTest {
                         outcome));
                 assertThat(client.read().type()).isEqualTo(WireClient.CLOSED);
             }
-            await().atMost(Duration.ofSeconds(15)).until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);
+            await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);
         }
     }
 

@@ -12,6 +12,7 @@ import io.ternmq.broker.core.ShardReaders;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.FreePorts;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
@@ -61,11 +62,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.awaitility.Awaitility;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
 /** An MQTT server with a real shard in a folder, whose clock the test turns. It can be started again on the same folder and port. */
 final class MqttFixture implements AutoCloseable {
+    static { // ten seconds are too few on a busy machine
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+    }
+
     static final long START_MS = 1_700_000_000_000L;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int MIB = 1 << 20;
@@ -119,7 +125,7 @@ final class MqttFixture implements AutoCloseable {
         this.limits = limits;
         this.shard = open();
         this.broker = broker(shard);
-        this.server = serve(0);
+        this.server = serve(FreePorts.take());
     }
 
     private final CommittedReplies replies = new CommittedReplies();
@@ -212,7 +218,7 @@ final class MqttFixture implements AutoCloseable {
     }
 
     void startServing() {
-        server = serve(0);
+        server = serve(FreePorts.take());
     }
 
     MqttAdmin admin() {

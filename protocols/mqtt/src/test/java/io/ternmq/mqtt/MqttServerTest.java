@@ -25,8 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The whole server with Eclipse Paho's client. */
+@Execution(ExecutionMode.CONCURRENT)
 class MqttServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long DAY_S = 86_400;

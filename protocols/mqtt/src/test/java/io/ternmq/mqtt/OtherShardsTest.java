@@ -19,8 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What is sent to another shard of the cluster reaches MQTT clients of the first one. The other one has a server of its own here, to send to it. */
+@Execution(ExecutionMode.CONCURRENT)
 class OtherShardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long DAY_S = 86_400;

@@ -26,11 +26,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Seeded conversations of valid and mutated packets. The server must answer with well-formed packets only, log no
  * unexpected error, and release all memory. {@code -Dternmq.seed=N} gives other conversations.
  */
+@Isolated("reads the warnings of all servers in this process")
 class PacketFuzzTest {
     private static final long SEED = Long.getLong("ternmq.seed", 1);
     private static final List<String> TOPICS =

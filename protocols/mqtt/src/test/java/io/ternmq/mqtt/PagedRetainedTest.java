@@ -21,10 +21,13 @@ import java.util.Random;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages whose references have left the heap. */
+@Execution(ExecutionMode.CONCURRENT)
 class PagedRetainedTest {
     private static final List<String> FILTERS = List.of("#", "a/#", "+/1/#", "b/+/x", "a/1", "温/+");
 

@@ -30,8 +30,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Offline sessions that have left the heap. */
+@Execution(ExecutionMode.CONCURRENT)
 class ParkedSessionsTest {
     private static final int HOUR_S = 3_600;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.log.FreePorts;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -166,11 +167,8 @@ class LimitsTest {
     }
 
     @Test
-    void theNameServersPortAnswersToo(@TempDir Path folder) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+    void theNameServersPortAnswersToo(@TempDir Path folder) {
+        int port = FreePorts.take();
         try (BrokerFixture broker = new BrokerFixture(folder, RemotingSettings.of(BrokerFixture.HOST, port, 0));
                 TestClient client = new TestClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
             assertThat(broker.server().nameServerPort()).isEqualTo(port);

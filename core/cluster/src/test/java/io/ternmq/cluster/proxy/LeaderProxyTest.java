@@ -8,6 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
+import io.ternmq.log.FreePorts;
 import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -40,9 +41,7 @@ class LeaderProxyTest {
     @BeforeEach
     void open() throws IOException {
         serving = listen(0);
-        try (ServerSocket free = listen(0)) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.take();
         leaderProxy = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get);
         leaderProxy.listen();
     }

@@ -7,9 +7,9 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.log.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,12 +70,9 @@ class RatisNodeTest {
     /** Of two real Ratis servers, the leader needs the other one's vote. */
     @Test
     void theMetadataDirectoryIsFsyncedBetweenAVoteAndItsResponse() throws Exception {
-        List<NodeAddress> addresses = new ArrayList<>();
-        try (var one = new ServerSocket(0);
-                var other = new ServerSocket(0)) {
-            addresses.add(new NodeAddress("127.0.0.1", one.getLocalPort()).clientAddress());
-            addresses.add(new NodeAddress("127.0.0.1", other.getLocalPort()).clientAddress());
-        }
+        List<NodeAddress> addresses = List.of(
+                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress(),
+                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress());
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.randomId(),
                 NodeMembership.peer("n0", addresses.get(0)),
