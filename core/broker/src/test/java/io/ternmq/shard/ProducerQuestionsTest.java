@@ -20,6 +20,7 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfRule;
 import io.ternmq.shard.transaction.TransactionSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,14 +96,15 @@ class ProducerQuestionsTest {
             shard.advance(TransactionSettings.DEFAULT.timeoutMs());
             for (int i = 1; i <= 3; i++) {
                 int count = i;
-                await().until(() -> asked.size() == count);
+                await().atMost(Duration.ofSeconds(25)).until(() -> asked.size() == count);
                 shard.advance(INTERVAL_MS);
             }
-            await().until(() -> asked.size() == 4);
+            await().atMost(Duration.ofSeconds(25)).until(() -> asked.size() == 4);
             assertThat(asked).containsOnly("by another connection");
 
             membership.connectionLost(preparer);
-            await().pollInSameThread()
+            await().atMost(Duration.ofSeconds(25))
+                    .pollInSameThread()
                     .until(
                             () -> { // away at one question, as after a broken connection, and at the next
                                 shard.advance(INTERVAL_MS);
@@ -135,7 +137,7 @@ class ProducerQuestionsTest {
                 broker.transactionChecks().send(half);
             }
 
-            await().until(() -> asked.get() == 5);
+            await().atMost(Duration.ofSeconds(25)).until(() -> asked.get() == 5);
         }
         shard.close();
     }

@@ -98,7 +98,7 @@ class ShardThreadTest {
                         }
                     }))
                     .isTrue();
-            assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(reading.await(30, TimeUnit.SECONDS)).isTrue();
             closing.set(true);
             readers.close();
 
@@ -153,7 +153,7 @@ class ShardThreadTest {
     void aShardThatSleepsIsWorkedByWhoBringsACommand(Flush flush) throws Exception {
         try (Shard shard = open(flush)) {
             int queueNo = systemQueue(shard);
-            await().pollDelay(Duration.ZERO).until(() -> {
+            await().atMost(Duration.ofSeconds(25)).pollDelay(Duration.ZERO).until(() -> {
                 Send send = new Send(queueNo, message());
                 assertThat(shard.enqueue(send)).isTrue();
                 shard.work();

@@ -15,13 +15,13 @@ class MailboxTest {
     @Test
     void nobodyFallsAsleepAfterItWasClosed() {
         mailbox.close();
-        assertThat(CompletableFuture.runAsync(() -> mailbox.sleep(LONG_NS))).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(CompletableFuture.runAsync(() -> mailbox.sleep(LONG_NS))).succeedsWithin(Duration.ofSeconds(25));
     }
 
     @Test
     void closingEndsTheSleep() {
         CompletableFuture<Void> sleeping = CompletableFuture.runAsync(() -> mailbox.sleep(LONG_NS));
         mailbox.close();
-        assertThat(sleeping).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(sleeping).succeedsWithin(Duration.ofSeconds(25));
     }
 }

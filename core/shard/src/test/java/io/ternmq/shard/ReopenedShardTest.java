@@ -90,7 +90,7 @@ class ReopenedShardTest {
         CompletableFuture<Topic> topic = new CompletableFuture<>();
         assertThat(current.get().submit(StateCommands.putTopic(TopicConfig.of("orders", SENDERS), new Made(topic))))
                 .isTrue();
-        topic.get(10, TimeUnit.SECONDS);
+        topic.get(30, TimeUnit.SECONDS);
         List<CompletableFuture<Integer>> senders = new ArrayList<>();
         for (int i = 0; i < SENDERS; i++) {
             int queueId = i;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EmbeddedQueueTest {
 
     private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
     private static final byte[] TOO_LARGE = new byte[5 << 20];
 
     private final TernMQ mq =
@@ -127,7 +127,7 @@ class EmbeddedQueueTest {
     void aCallbackMaySendToANewTopic() throws Exception {
         assertThat(mq.sendAsync(Message.to("first").body("x"))
                         .thenApply(receipt -> mq.send(Message.to("second").body("y")))
-                        .get(10, TimeUnit.SECONDS)
+                        .get(30, TimeUnit.SECONDS)
                         .offset())
                 .isZero();
     }
@@ -146,7 +146,8 @@ class EmbeddedQueueTest {
         try (Receiver receiver = mq.receiver("g", "orders").open()) {
             receiver.receive(1, TIMEOUT).get(0).deadLetter();
         }
-        await().until(() -> mq.admin().topic("%DLQ%g").isPresent());
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> mq.admin().topic("%DLQ%g").isPresent());
         try (Reader dead = mq.reader("%DLQ%g").open()) {
             assertThat(dead.read(1, TIMEOUT)).hasSize(1);
         }
@@ -184,6 +185,7 @@ class EmbeddedQueueTest {
                     time.turn(RETENTION_INTERVAL);
                 }
                 await().pollInSameThread()
+                        .pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(10))
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> isSent(small, body, time));

@@ -17,9 +17,11 @@ import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.spi.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,8 +84,18 @@ class EmbeddedShardAccessTest {
     @Test
     void threadsOfTheQueueAreRefusedAtOnce() throws Exception {
         CompletableFuture<CompletableFuture<Boolean>> asked = new CompletableFuture<>();
-        new EngineThread(() -> asked.complete(ask()), "tested").start();
-        assertThatThrownBy(() -> asked.get(1, TimeUnit.SECONDS).join()).hasCauseInstanceOf(BusyException.class);
+        CompletableFuture<Long> waits = new CompletableFuture<>();
+        Runnable asking = () -> {
+            asked.complete(ask());
+            waits.complete(Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                    .filter(thread -> thread.getThreadName().equals("tested"))
+                    .findFirst()
+                    .orElseThrow()
+                    .getWaitedCount());
+        };
+        new EngineThread(asking, "tested").start();
+        assertThatThrownBy(() -> asked.get(30, TimeUnit.SECONDS).join()).hasCauseInstanceOf(BusyException.class);
+        assertThat(waits.get(30, TimeUnit.SECONDS)).isZero();
     }
 
     @Test
@@ -91,7 +103,7 @@ class EmbeddedShardAccessTest {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         new Thread(() -> answer.complete(ask().join()), "application").start();
         shard.start();
-        assertThat(answer.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(answer.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -109,12 +121,12 @@ class EmbeddedShardAccessTest {
         CompletableFuture<CompletableFuture<Boolean>> asked = new CompletableFuture<>();
         Thread application = new Thread(() -> asked.complete(ask()), "application");
         application.start();
-        assertThat(withinCallback.get(10, TimeUnit.SECONDS).get(10, TimeUnit.SECONDS))
+        assertThat(withinCallback.get(30, TimeUnit.SECONDS).get(30, TimeUnit.SECONDS))
                 .isTrue();
         Awaitility.await().until(() -> application.getState() == Thread.State.TIMED_WAITING);
         assertThat(asked).isNotDone();
         goOn.countDown();
-        assertThat(asked.get(10, TimeUnit.SECONDS).get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(asked.get(30, TimeUnit.SECONDS).get(30, TimeUnit.SECONDS)).isTrue();
         assertThat(callbacks.isFull()).isFalse();
     }
 
@@ -134,7 +146,7 @@ class EmbeddedShardAccessTest {
                 StateCommands.readProgress(
                         progress -> onItsThread.complete(access.mustNotWait()), new CommandFuture<>()),
                 onItsThread);
-        assertThat(onItsThread.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(onItsThread.get(30, TimeUnit.SECONDS)).isTrue();
         assertThat(access.mustNotWait()).isFalse();
     }
 
@@ -149,6 +161,6 @@ class EmbeddedShardAccessTest {
         for (Runnable again = time.scheduled.poll(); again != null; again = time.scheduled.poll()) {
             again.run();
         }
-        assertThat(told.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(told.get(30, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ class ReaderThreadsTest {
             readers.read(result, scratch -> {
                 throw new AssertionError("expected by the test");
             });
-            assertThatThrownBy(() -> result.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(AssertionError.class);
+            assertThatThrownBy(() -> result.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(AssertionError.class);
         }
     }
 
@@ -38,12 +39,13 @@ class ReaderThreadsTest {
             closed.complete(result.isDone() && Thread.currentThread().isInterrupted());
         });
         closing.start();
-        await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+        await().atMost(Duration.ofSeconds(25)).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         closing.interrupt();
-        await().until(() -> !closing.isInterrupted() && closing.getState() == Thread.State.TIMED_WAITING);
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> !closing.isInterrupted() && closing.getState() == Thread.State.TIMED_WAITING);
         assertThat(closed).isNotDone();
         mayEnd.countDown();
-        assertThat(closed.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(closed.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -35,7 +35,7 @@ class ReadsTest {
         EmbeddedEngine engine = engine();
         try {
             Partition partition =
-                    engine.writable("orders").get(10, TimeUnit.SECONDS).get(0);
+                    engine.writable("orders").get(30, TimeUnit.SECONDS).get(0);
             fill(engine, partition);
 
             ReadResponse answer = read(engine, partition, 0);
@@ -54,7 +54,7 @@ class ReadsTest {
 
     private static ReadResponse read(EmbeddedEngine engine, Partition partition, long offset) throws Exception {
         return engine.read(new ReadRequest("g", partition, offset, Filter.sql("a = 1"), 10, Duration.ZERO))
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
     }
 
     private static void fill(EmbeddedEngine engine, Partition partition) throws Exception {
@@ -66,7 +66,7 @@ class ReadsTest {
                                     .mapToObj(i -> new OutgoingMessage(
                                             "id" + (first + i), Message.to("orders"), new byte[] {1}))
                                     .toList())
-                    .get(10, TimeUnit.SECONDS);
+                    .get(30, TimeUnit.SECONDS);
         }
     }
 

@@ -71,10 +71,12 @@ class DatabaseDeduplicationTest {
     }
 
     private void awaitExactly(String... ids) {
-        await().until(() -> Queries.number(database.url(), "SELECT count(*) FROM unique_waiting") == 0);
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> Queries.number(database.url(), "SELECT count(*) FROM unique_waiting") == 0);
         List<ReceivedMessage> stored = new ArrayList<>();
         try (Reader reader = mq.reader(topic).open()) {
-            await().until(() -> stored.addAll(reader.read(256, Duration.ofMillis(50))) && stored.size() >= ids.length);
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> stored.addAll(reader.read(256, Duration.ofMillis(50))) && stored.size() >= ids.length);
         }
         assertThat(stored).extracting(ReceivedMessage::id).containsExactlyInAnyOrder(ids);
         assertThat(mq.admin().topic(topic).orElseThrow().messages()).isEqualTo(ids.length);

@@ -68,14 +68,14 @@ class DatabaseSchedulesTest {
             second.queue().consumer("g").on("beat", received::add).start();
             try (Instance first = open(database.defaultUrl())) {
                 schedules(first).put(every("beat", Duration.ofSeconds(1)));
-                await().until(() -> {
+                await().atMost(Duration.ofSeconds(25)).until(() -> {
                     database.execute("UPDATE cron_chore SET until = 0"); // each process believes that it is the leader
                     return received.size() >= 2;
                 });
             }
-            await().until(() -> received.size() >= 4);
+            await().atMost(Duration.ofSeconds(25)).until(() -> received.size() >= 4);
             ScheduleAdmin.Status last = schedules(third).delete("beat");
-            await().until(() -> received.size() >= last.sent());
+            await().atMost(Duration.ofSeconds(25)).until(() -> received.size() >= last.sent());
 
             assertThat(received.stream()
                             .map(message -> Instant.parse(message.properties().get("SCHEDULED_FOR"))))
@@ -107,8 +107,9 @@ class DatabaseSchedulesTest {
                             .forEach(i -> schedules(process).run("report")));
 
             assertThat(schedules(second).delete("report").sent()).isEqualTo(20);
-            await().until(() ->
-                    first.queue().admin().topic("report").orElseThrow().messages() == 20);
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() ->
+                            first.queue().admin().topic("report").orElseThrow().messages() == 20);
             assertThatThrownBy(() -> schedules(first).run("report"))
                     .isInstanceOf(AdminException.class)
                     .hasMessageContaining("schedule: report");

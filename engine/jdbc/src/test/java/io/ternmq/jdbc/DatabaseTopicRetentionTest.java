@@ -79,7 +79,7 @@ class DatabaseTopicRetentionTest {
             assertThat(session.submit("counting", new TopicExpiry(dialect, KEPT, System::nanoTime).expired()::read)
                             .join())
                     .containsExactly(new ExpiredRows.Count("absent", "plain", sent.size() - left));
-            await().until(() -> handled.size() >= sent.size());
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() >= sent.size());
             assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
             assertThat(rows("sized")).isEqualTo(5);
             assertThat(number("SELECT count(*) FROM tern_chore WHERE name = 'keep' AND until < $now + 3600000"))
@@ -110,13 +110,13 @@ class DatabaseTopicRetentionTest {
             }
             assertThat(rows("forever")).as("after a turn with the new lease").isZero();
             mq.admin().putTopic("late", 1, Map.of("retention.time", ""));
-            await().untilAsserted(() -> {
+            await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
                 enforce(retention);
                 assertThat(rows("forever") + rows("late")).isZero();
             });
             assertThat(mq.send(Message.to("forever").body("next")).offset()).isEqualTo(sent.size());
             mq.send(Message.to("forever").body("delayed").delay(Duration.ofMillis(10)));
-            await().until(() -> handled.containsAll(List.of("next", "delayed")));
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.containsAll(List.of("next", "delayed")));
         }
     }
 

@@ -53,13 +53,13 @@ class FewRightsTest {
                     .start();
             mq.send(Message.to("news").body("old"));
             mq.send(Message.to("news").body("later").delay(Duration.ofMillis(1)));
-            await().until(() -> handled.size() == 2);
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() == 2);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 session.submit("keeping", jdbcRetention::enforce).join();
                 return read(mq) == 0;
             });
             mq.send(Message.to("news").body("new"));
-            await().until(() -> handled.contains("new"));
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.contains("new"));
             assertThat(mq.admin().health()).isEqualTo(Health.UP);
         }
     }

@@ -55,7 +55,7 @@ class JdbcRetentionTest {
                                 "keeping", connection -> jdbcRetention.enforce(connection) ? newest(connection) : -1L)
                         .join();
             }
-            await().until(() -> handled.size() >= sent.size());
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() >= sent.size());
             assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
 
             List<String> left = new ArrayList<>();

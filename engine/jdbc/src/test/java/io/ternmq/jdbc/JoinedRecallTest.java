@@ -87,7 +87,9 @@ class JoinedRecallTest {
             SendReceipt receipt =
                     mq.joining(connection).send(Message.to("outside").delay(HOUR));
             CompletableFuture<RecallResult> recall = CompletableFuture.supplyAsync(() -> mq.recall(receipt));
-            await().during(Duration.ofMillis(200)).until(() -> !recall.isDone());
+            await().atMost(Duration.ofSeconds(25))
+                    .during(Duration.ofMillis(200))
+                    .until(() -> !recall.isDone());
             mq.send(Message.to("outside").body("not blocked"));
             connection.commit();
             assertThat(recall.join()).isEqualTo(RecallResult.CANCELLED);

@@ -60,9 +60,11 @@ class JoiningTest {
             mq.joining(connection).send(Message.to("joined").key("42").body("sent"));
             assertThat(receipt.offset()).isEqualTo(-1);
             mq.send(Message.to("joined").key("7").body("others go on"));
-            await().untilAsserted(() -> assertThat(handled).containsExactly("7 others go on"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(handled).containsExactly("7 others go on"));
             connection.commit();
-            await().untilAsserted(() -> assertThat(handled).containsExactly("7 others go on", "42 paid", "42 sent"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(handled).containsExactly("7 others go on", "42 paid", "42 sent"));
         }
     }
 
@@ -102,7 +104,8 @@ class JoiningTest {
             statement.execute(call + " join_send('called', 'grüße', 'ü1')");
             statement.execute(call + " join_send('called', '', 'ü2')");
             connection.commit();
-            await().untilAsserted(() -> assertThat(handled).containsExactlyInAnyOrder("grüße ü1", "none ü2"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(handled).containsExactlyInAnyOrder("grüße ü1", "none ü2"));
             assertThatThrownBy(() -> statement.execute(call + " join_send('no-such', '', 'x')"))
                     .isInstanceOf(SQLException.class)
                     .hasMessageContaining("topic");
@@ -142,7 +145,8 @@ class JoiningTest {
                 status.setRollbackOnly();
             });
             transaction.executeWithoutResult(status -> mq.joining(source).send(message.body("committed")));
-            await().untilAsserted(() -> assertThat(handled).containsExactly("k committed"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(handled).containsExactly("k committed"));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.ternmq.jdbc.server.DatabaseServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +39,8 @@ class MqxTest {
                     "INSERT INTO mqx_messages_orders_0 VALUES (1234, 'a', 'paid', '42', 'done before', now()),"
                             + " (1235, 'b', 'paid', '42', 'first', now()), (1236, 'c', NULL, '', 'second', now())",
                     statement());
-            await().untilAsserted(() -> assertThat(handled).containsExactly("42 paid first", "none none second"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(handled).containsExactly("42 paid first", "none none second"));
         }
     }
 

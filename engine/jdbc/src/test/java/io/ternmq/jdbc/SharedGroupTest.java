@@ -92,13 +92,15 @@ class SharedGroupTest {
                 tagged("old", "green").lane("green"),
                 tagged("new", "filtered").lane("green")));
 
-        await().until(() -> first.admin().lag(topic, topic).equals(Lag.NONE));
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> first.admin().lag(topic, topic).equals(Lag.NONE));
         assertThat(blue).containsExactly("for blue");
         assertThat(base).containsExactlyInAnyOrder("for base", "green");
         lane.close();
         first.send(tagged("old", "closed").lane("blue"));
-        await().until(() -> base.contains("closed"));
-        await().until(() -> Queries.number(database.url(), "SELECT count(*) FROM shared_offer") == 0);
+        await().atMost(Duration.ofSeconds(25)).until(() -> base.contains("closed"));
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> Queries.number(database.url(), "SELECT count(*) FROM shared_offer") == 0);
     }
 
     @Test
@@ -116,14 +118,15 @@ class SharedGroupTest {
             Message message = Message.to(topic).orderingGroup("a").body(each.substring(4));
             first.send(each.startsWith("blue") ? message.lane("blue") : message);
         }
-        await().until(() -> all.size() == 2);
+        await().atMost(Duration.ofSeconds(25)).until(() -> all.size() == 2);
 
         first.consumer(topic)
                 .on(topic, message -> all.add("base" + message.text()))
                 .ordered()
                 .start();
 
-        await().untilAsserted(() -> assertThat(all).isEqualTo(sent));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(all).isEqualTo(sent));
     }
 
     @Test
@@ -162,7 +165,8 @@ class SharedGroupTest {
             assertThat(next).extracting(lease -> lease.message().text()).containsExactly("next");
             held.ack();
             next.get(0).ack();
-            await().until(() -> second.admin().lag(topic, topic).equals(Lag.NONE));
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> second.admin().lag(topic, topic).equals(Lag.NONE));
         }
         assertThat(base).isEmpty();
     }
@@ -174,9 +178,10 @@ class SharedGroupTest {
         first.send(Collections.nCopies(2_050, tagged("t", "overflow").lane("blue")));
         first.send(tagged("t", "plain"));
 
-        await().untilAsserted(() -> assertThat(base).containsExactlyInAnyOrder("overflow", "overflow", "plain"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(base).containsExactlyInAnyOrder("overflow", "overflow", "plain"));
         stuck.close();
-        await().until(() -> base.size() == 2_051);
+        await().atMost(Duration.ofSeconds(25)).until(() -> base.size() == 2_051);
     }
 
     @Test

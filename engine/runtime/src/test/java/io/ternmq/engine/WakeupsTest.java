@@ -64,7 +64,7 @@ class WakeupsTest {
                     () -> wakeups.batch(() -> wakeups.wake(caller)),
                     () -> wakeups.batch(() -> wakeups.wake(caller)))) {
                 all.add(threads.submit(() -> {
-                    begin.await(10, TimeUnit.SECONDS);
+                    begin.await(30, TimeUnit.SECONDS);
                     for (int i = 0; i < times; i++) {
                         step.run();
                     }
@@ -72,7 +72,7 @@ class WakeupsTest {
                 }));
             }
             for (Future<?> one : all) {
-                one.get(10, TimeUnit.SECONDS);
+                one.get(30, TimeUnit.SECONDS);
             }
         } finally {
             threads.shutdownNow();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,17 +45,18 @@ class CallbackThreadTest {
         callbacks.enqueue(left::countDown);
         callbacks.enqueue(left::countDown);
         callbacks.wake();
-        assertThat(left.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(left.await(30, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void sleepsOnWhereNothingWasBrought() {
         try (CallbackThread idle = new CallbackThread("idle")) {
-            await().until(() -> named("idle").getThreadState() == Thread.State.WAITING);
+            await().atMost(Duration.ofSeconds(25)).until(() -> named("idle").getThreadState() == Thread.State.WAITING);
             long sleeps = named("idle").getWaitedCount();
             for (int i = 0; i < 3; i++) {
                 idle.wake();
-                await().until(() -> named("idle").getThreadState() == Thread.State.WAITING);
+                await().atMost(Duration.ofSeconds(25))
+                        .until(() -> named("idle").getThreadState() == Thread.State.WAITING);
             }
             assertThat(named("idle").getWaitedCount()).isEqualTo(sleeps);
         }
@@ -75,7 +77,7 @@ class CallbackThreadTest {
             throw new AssertionError("the application's mistake");
         });
         callbacks.execute(left::countDown);
-        assertThat(left.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(left.await(30, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -83,7 +85,7 @@ class CallbackThreadTest {
         CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
         callbacks.execute(() -> Thread.currentThread().interrupt());
         callbacks.execute(() -> isInterrupted.complete(Thread.currentThread().isInterrupted()));
-        assertThat(isInterrupted.get(10, TimeUnit.SECONDS)).isFalse();
+        assertThat(isInterrupted.get(30, TimeUnit.SECONDS)).isFalse();
     }
 
     @Test
@@ -108,11 +110,12 @@ class CallbackThreadTest {
 
     @Test
     void aCallbackMayCloseIt() throws Exception {
-        CountDownLatch closed = new CountDownLatch(1);
+        CompletableFuture<Long> waits = new CompletableFuture<>();
         callbacks.execute(() -> {
+            long before = named("callbacks").getWaitedCount();
             callbacks.close();
-            closed.countDown();
+            waits.complete(named("callbacks").getWaitedCount() - before);
         });
-        assertThat(closed.await(2, TimeUnit.SECONDS)).isTrue();
+        assertThat(waits.get(30, TimeUnit.SECONDS)).as("waits for itself").isZero();
     }
 }

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,11 +69,11 @@ class ClientErrorLogFilterTest {
             ManagedChannel stalled = fixture.channel(64 * 1024);
             AtomicBoolean begun = new AtomicBoolean();
             ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> call = begin(stalled, begun);
-            await().until(begun::get);
+            await().atMost(Duration.ofSeconds(25)).until(begun::get);
 
             stalled.shutdownNow();
 
-            await().until(() -> {
+            await().atMost(Duration.ofSeconds(25)).until(() -> {
                 fixture.clock.advance(1_000);
                 return !messages(client.receiveMessage(receive().build())).isEmpty();
             });
@@ -114,7 +115,7 @@ class ClientErrorLogFilterTest {
             sendBytes(fixture.port(), "GET /a\nb HTTP/1.1\r\n\r\n");
             sendBytes(fixture.port(), "\0\1\2 is no preface, and long enough to be one");
 
-            await().until(() -> lines.size() == 2);
+            await().atMost(Duration.ofSeconds(25)).until(() -> lines.size() == 2);
             assertThat(lines).allMatch(line -> line.startsWith("Closed a connection to the gRPC port: "));
             assertThat(lines).anyMatch(line -> line.endsWith("HTTP/1.x request: GET /a?b "));
             assertThat(log.entries).isEmpty();

@@ -53,9 +53,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.awaitility.Awaitility;
 
 /** A gRPC server with a real shard in a folder and a free port, whose clock the test turns, and clients made of the bare protocol. */
 final class GrpcFixture implements AutoCloseable {
+    static { // ten seconds are too few on a busy machine
+        Awaitility.setDefaultTimeout(java.time.Duration.ofMinutes(1));
+    }
+
     static final long START_MS = 1_700_000_000_000L;
     static final String TOPIC = "orders";
     static final String GROUP = "billing";
@@ -127,6 +132,13 @@ final class GrpcFixture implements AutoCloseable {
         return shard;
     }
 
+    /** Waits until a long poll is held, so that its time counts from now. */
+    void awaitLongPoll() {
+        Awaitility.await()
+                .until(() -> shard.stats().waitingConsumers() > 0
+                        || this.<Integer>ask(outcome -> shard.leases().countWaiting(GROUP, TOPIC, outcome)) > 0);
+    }
+
     int port() {
         return server.port();
     }
@@ -147,7 +159,7 @@ final class GrpcFixture implements AutoCloseable {
         this.<GroupConfig>ask(outcome -> StateCommands.putGroup(config, outcome));
     }
 
-    private <T> void ask(Function<Outcome<T>, Command> command) {
+    private <T> T ask(Function<Outcome<T>, Command> command) {
         var answer = new CompletableFuture<T>();
         shard.submit(command.apply(new Outcome<>() {
             @Override
@@ -160,7 +172,7 @@ final class GrpcFixture implements AutoCloseable {
                 answer.completeExceptionally(new IllegalStateException(detail));
             }
         }));
-        T unused = answer.join();
+        return answer.join();
     }
 
     /** A new connection; closed with the fixture. */

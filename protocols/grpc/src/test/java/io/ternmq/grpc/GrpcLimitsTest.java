@@ -23,10 +23,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ternmq.shard.catalog.Rate;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,14 +119,17 @@ class GrpcLimitsTest {
         try (GrpcFixture fixture = small()) {
             ManagedChannel waiting = fixture.channel();
             AtomicInteger ended = new AtomicInteger();
-            List<ClientCall<SendMessageRequest, SendMessageResponse>> calls = IntStream.range(0, 8)
-                    .mapToObj(i -> begin(waiting, large(1), ended))
-                    .toList();
+            List<ClientCall<SendMessageRequest, SendMessageResponse>> calls = new ArrayList<>();
             var client = fixture.client();
 
-            await().untilAsserted(() -> assertThatThrownBy(() -> client.sendMessage(large(1)))
-                    .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("RESOURCE_EXHAUSTED: too many calls"));
+            await().untilAsserted(() -> {
+                while (calls.size() - ended.get() < 8) { // a send below may have taken the place of one
+                    calls.add(begin(waiting, large(1), ended));
+                }
+                assertThatThrownBy(() -> client.sendMessage(large(1)))
+                        .isInstanceOf(StatusRuntimeException.class)
+                        .hasMessageContaining("RESOURCE_EXHAUSTED: too many calls");
+            });
 
             calls.forEach(call -> call.cancel("gives up", null));
             await().ignoreExceptions()

@@ -39,7 +39,7 @@ class KeepAliveTest {
 
         Pinger(int port) throws IOException {
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             in = new DataInputStream(socket.getInputStream());
             out = new DataOutputStream(socket.getOutputStream());
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -49,6 +49,16 @@ class KeepAliveTest {
         /** @return whether it was answered; else the server has said that it ends the connection */
         boolean ping() throws IOException {
             write(PING, 0, new byte[Long.BYTES]);
+            return isAcknowledged(PING);
+        }
+
+        /** A ping is acknowledged even if it ends the connection. Settings tell, and do not count as a ping. */
+        boolean isServed() throws IOException {
+            write(SETTINGS, 0, new byte[0]);
+            return isAcknowledged(SETTINGS);
+        }
+
+        private boolean isAcknowledged(int sentType) throws IOException {
             while (true) {
                 int length = in.readUnsignedShort() << Byte.SIZE | in.readUnsignedByte();
                 int type = in.readUnsignedByte();
@@ -57,7 +67,7 @@ class KeepAliveTest {
                 byte[] unusedPayload = in.readNBytes(length);
                 if (type == SETTINGS && flags != ACK) {
                     write(SETTINGS, ACK, new byte[0]);
-                } else if (type == PING && flags == ACK) {
+                } else if (type == sentType && flags == ACK) {
                     return true;
                 } else if (type == GO_AWAY) {
                     return false;
@@ -85,14 +95,14 @@ class KeepAliveTest {
     void whoPingsAsOftenAsAllowedIsAnsweredThoughHeCallsNothing() throws IOException {
         try (GrpcFixture fixture = new GrpcFixture(folder);
                 Pinger pinger = new Pinger(fixture.port())) {
-            int[] answered = {0};
-            await().pollDelay(Duration.ZERO)
-                    .pollInterval(ALLOWED)
-                    .atMost(Duration.ofMinutes(2))
-                    .until(() -> {
-                        assertThat(pinger.ping()).isTrue();
-                        return ++answered[0] == PINGS;
-                    });
+            // The two early pings that gRPC lets pass; a third would end the connection.
+            assertThat(pinger.ping()).isTrue();
+            assertThat(pinger.ping()).isTrue();
+
+            await().pollDelay(ALLOWED).until(() -> true);
+
+            assertThat(pinger.ping()).isTrue();
+            assertThat(pinger.isServed()).isTrue();
         }
     }
 

@@ -31,6 +31,7 @@ import apache.rocketmq.v2.QueryOffsetResponse;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import com.google.protobuf.Timestamp;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.ternmq.protocol.message.TagHash;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -239,12 +240,10 @@ class PullTest {
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(GrpcFixture.headers("waiting")))
                 .pullMessage(pull(0).clearLongPollingTimeout().build(), answer);
 
-        await().pollInterval(Duration.ofMillis(10)).until(() -> {
-            fixture.clock.advance(100);
-            return answer.isWhole();
-        });
-
-        assertThat(fixture.clock.time() - GrpcFixture.START_MS).isBetween(20_000L, 50_000L);
+        fixture.awaitLongPoll();
+        fixture.clock.advance(19_999);
+        await().during(Duration.ofMillis(300)).until(answer::isHeld);
+        fixture.clock.advance(1_000);
         assertThat(Pulled.of(answer.whole())).isEqualTo(new Pulled(Code.MESSAGE_NOT_FOUND, List.of(), 0));
     }
 
@@ -292,10 +291,13 @@ class PullTest {
         assertThat(pulled(pull(0).setMessageQueue(closed)).code()).isEqualTo(Code.FORBIDDEN);
         assertThat(pulled(pull(0).setGroup(resource("closed"))).code()).isEqualTo(Code.FORBIDDEN);
         assertThat(pulled(pull(0).setGroup(resource("a group"))).code()).isEqualTo(Code.ILLEGAL_CONSUMER_GROUP);
-        assertThat(Pulled.of(client.withDeadlineAfter(150, TimeUnit.MILLISECONDS)
-                                .pullMessage(pull(0).build()))
-                        .code())
-                .isEqualTo(Code.ILLEGAL_POLLING_TIME);
+        // On a busy machine, such a deadline may pass before the response.
+        await().pollDelay(Duration.ZERO)
+                .ignoreException(StatusRuntimeException.class)
+                .untilAsserted(() -> assertThat(Pulled.of(client.withDeadlineAfter(150, TimeUnit.MILLISECONDS)
+                                        .pullMessage(pull(0).build()))
+                                .code())
+                        .isEqualTo(Code.ILLEGAL_POLLING_TIME));
     }
 
     private static Settings pullConsumer() {

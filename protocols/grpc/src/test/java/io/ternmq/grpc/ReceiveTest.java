@@ -66,13 +66,12 @@ class ReceiveTest {
         return answer;
     }
 
-    /** @return how far the clock was turned until the answer came */
-    private long heldMs(HeldAnswer<ReceiveMessageResponse> answer) {
-        await().pollInterval(Duration.ofMillis(10)).until(() -> {
-            fixture.clock.advance(100);
-            return answer.isWhole();
-        });
-        return fixture.clock.time() - GrpcFixture.START_MS;
+    private void assertEndsBetween(HeldAnswer<ReceiveMessageResponse> answer, long earliestMs, long latestMs) {
+        fixture.awaitLongPoll();
+        fixture.clock.advance(earliestMs - 1);
+        await().during(A_MOMENT).until(answer::isHeld);
+        fixture.clock.advance(latestMs - earliestMs + 1);
+        assertThat(codeOf(answer)).isEqualTo(Code.MESSAGE_NOT_FOUND);
     }
 
     @Test
@@ -80,8 +79,7 @@ class ReceiveTest {
         HeldAnswer<ReceiveMessageResponse> answer =
                 begin(receive().clearLongPollingTimeout().build(), 60_000);
 
-        assertThat(heldMs(answer)).isBetween(20_000L, 50_000L);
-        assertThat(codeOf(answer)).isEqualTo(Code.MESSAGE_NOT_FOUND);
+        assertEndsBetween(answer, 20_000, 21_000);
     }
 
     @Test
@@ -99,20 +97,19 @@ class ReceiveTest {
     @Test
     void whoIsHeldIsAnsweredBeforeItGivesUp() {
         HeldAnswer<ReceiveMessageResponse> answer =
-                begin(receive().clearLongPollingTimeout().build(), 8_000);
+                begin(receive().clearLongPollingTimeout().build(), 19_000);
 
-        assertThat(heldMs(answer)).isBetween(5_000L, 19_000L);
-        assertThat(codeOf(answer)).isEqualTo(Code.MESSAGE_NOT_FOUND);
+        assertEndsBetween(answer, 5_000, 19_000);
     }
 
     /** Clients give up 3 s after what they want to wait. The Go client's simple consumer tells nothing but that. */
     @Test
     void whoDoesNotSayHowLongToWaitHasHalfItsRequestTimeoutLeftForTheWay() {
         HeldAnswer<ReceiveMessageResponse> answer =
-                begin(receive().clearLongPollingTimeout().build(), 5_000 + 3_000);
+                begin(receive().clearLongPollingTimeout().build(), 17_000 + 3_000);
 
-        await().during(A_MOMENT).until(answer::isHeld);
-        fixture.clock.advance(6_500);
+        fixture.awaitLongPoll();
+        fixture.clock.advance(18_500);
 
         assertThat(codeOf(answer)).isEqualTo(Code.MESSAGE_NOT_FOUND);
     }
@@ -163,7 +160,7 @@ class ReceiveTest {
 
     private Message heldAgain(ReceiveMessageRequest.Builder request) {
         List<Message> again = new ArrayList<>();
-        await().until(() -> {
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
             fixture.clock.advance(1_000);
             again.addAll(received(request));
             return !again.isEmpty();

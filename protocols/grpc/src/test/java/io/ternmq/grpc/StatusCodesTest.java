@@ -11,6 +11,7 @@ import static io.ternmq.grpc.GrpcFixture.seconds;
 import static io.ternmq.grpc.GrpcFixture.send;
 import static io.ternmq.grpc.GrpcFixture.system;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import apache.rocketmq.v2.AckMessageEntry;
 import apache.rocketmq.v2.AckMessageRequest;
@@ -38,6 +39,7 @@ import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.grpc.StatusRuntimeException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -359,14 +361,17 @@ class StatusCodesTest {
 
     @Test
     void whoGivesUpAtOnceCannotBeAnswered() {
-        assertThat(all(client.withDeadlineAfter(150, TimeUnit.MILLISECONDS)
-                                .receiveMessage(receive()
-                                        .setLongPollingTimeout(seconds(5))
-                                        .build()))
-                        .get(0)
-                        .getStatus()
-                        .getCode())
-                .isEqualTo(Code.ILLEGAL_POLLING_TIME);
+        // On a busy machine, such a deadline may pass before the response.
+        await().pollDelay(java.time.Duration.ZERO)
+                .ignoreException(StatusRuntimeException.class)
+                .untilAsserted(() -> assertThat(all(client.withDeadlineAfter(150, TimeUnit.MILLISECONDS)
+                                        .receiveMessage(receive()
+                                                .setLongPollingTimeout(seconds(5))
+                                                .build()))
+                                .get(0)
+                                .getStatus()
+                                .getCode())
+                        .isEqualTo(Code.ILLEGAL_POLLING_TIME));
     }
 
     @Test

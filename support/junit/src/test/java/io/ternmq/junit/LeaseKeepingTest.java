@@ -40,7 +40,7 @@ class LeaseKeepingTest {
         }
         assertThat(attempts).containsExactly(1);
         mayEnd.countDown();
-        await().pollInSameThread().untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(25)).pollInSameThread().untilAsserted(() -> {
             clock.advance(Duration.ofSeconds(1)); // progress is noted once a second
             assertThat(member.lag().messages()).isZero();
         });
@@ -84,7 +84,7 @@ class LeaseKeepingTest {
         }
 
         clock.advance(Duration.ofDays(30));
-        await().pollInSameThread().untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(25)).pollInSameThread().untilAsserted(() -> {
             clock.advance(Duration.ofSeconds(1)); // progress is noted once a second
             assertThat(reminded).containsAll(sent);
             assertThat(member.lag().messages()).isZero();
@@ -108,7 +108,7 @@ class LeaseKeepingTest {
         }
 
         clock.advance(Duration.ofDays(30));
-        await().until(() -> ofBase.size() + ofLane.size() >= 30);
+        await().atMost(Duration.ofSeconds(25)).until(() -> ofBase.size() + ofLane.size() >= 30);
         assertThat(ofBase).isEmpty();
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Reader;
-import io.ternmq.ReceivedMessage;
 import io.ternmq.Schedule;
 import io.ternmq.Schedule.CronForm;
 import io.ternmq.Schedule.MissedTicks;
@@ -98,10 +97,11 @@ class SchedulesTest {
     private static List<String> scheduledFor(TernMQ mq) {
         List<String> moments = new ArrayList<>();
         try (Reader reader = mq.reader("reports").startAt(StartAt.EARLIEST).open()) {
-            List<ReceivedMessage> some = reader.read(100, Duration.ofMillis(1));
-            while (!some.isEmpty()) {
-                some.forEach(message -> moments.add(message.properties().get("SCHEDULED_FOR")));
-                some = reader.read(100, Duration.ofMillis(1));
+            long count = reader.lag().messages();
+            while (moments.size() < count) {
+                assertThat(reader.read(100, Duration.ofMinutes(1)))
+                        .isNotEmpty()
+                        .allSatisfy(message -> moments.add(message.properties().get("SCHEDULED_FOR")));
             }
         }
         return moments;

@@ -45,9 +45,11 @@ class WithTernMQTest {
         mq.send(Message.to("reminders").body("late").delay(Duration.ofDays(3_650)));
 
         clock.advance(Duration.ofDays(3_649));
-        await().untilAsserted(() -> assertThat(reminded).containsExactly("early"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(reminded).containsExactly("early"));
         clock.advance(Duration.ofDays(1));
-        await().untilAsserted(() -> assertThat(reminded).containsExactly("early", "late"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(reminded).containsExactly("early", "late"));
     }
 
     @Test
@@ -61,10 +63,11 @@ class WithTernMQTest {
                 .retry(Retry.every(Duration.ofHours(1)))
                 .start();
         mq.send(Message.to("orders").body("x"));
-        await().untilAsserted(() -> assertThat(attempts).containsExactly(1));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(attempts).containsExactly(1));
 
         Instant before = clock.now();
-        await().pollInSameThread().untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(25)).pollInSameThread().untilAsserted(() -> {
             clock.advance(Duration.ofHours(1));
             assertThat(attempts).startsWith(1, 2, 3);
         });
@@ -84,7 +87,7 @@ class WithTernMQTest {
                 .start();
         mq.send(Message.to("orders").body("x"));
         for (int attempt = 1; attempt <= 10; attempt++) {
-            assertThat(attempts.poll(5, TimeUnit.SECONDS)).isEqualTo(attempt);
+            assertThat(attempts.poll(30, TimeUnit.SECONDS)).isEqualTo(attempt);
             clock.advance(Duration.ofHours(1));
         }
     }
@@ -100,7 +103,7 @@ class WithTernMQTest {
                 })
                 .start();
         mq.send(Message.to("orders").body("x"));
-        assertThat(turned.poll(5, TimeUnit.SECONDS)).isEqualTo(before.plus(Duration.ofDays(1)));
+        assertThat(turned.poll(30, TimeUnit.SECONDS)).isEqualTo(before.plus(Duration.ofDays(1)));
     }
 
     @Test

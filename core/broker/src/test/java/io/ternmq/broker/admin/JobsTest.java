@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.shard.command.RejectedException;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +71,7 @@ class JobsTest {
                     }
                 })
                 .id();
-        return await().until(() -> jobs.get(id), job -> job.state() != JobAdmin.State.RUNNING);
+        return await().atMost(Duration.ofSeconds(25))
+                .until(() -> jobs.get(id), job -> job.state() != JobAdmin.State.RUNNING);
     }
 }

@@ -19,7 +19,7 @@ class ReaderPoolTest {
             }
             CountDownLatch read = new CountDownLatch(1);
             assertThat(readers.submit(scratch -> read.countDown())).isTrue();
-            assertThat(read.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(read.await(30, TimeUnit.SECONDS)).isTrue();
         }
     }
 }

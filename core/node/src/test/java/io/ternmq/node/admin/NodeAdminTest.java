@@ -361,7 +361,10 @@ class NodeAdminTest {
         if (isRemote) {
             admin = start(IntStream.range(0, shards)
                     .mapToObj(number -> ShardHandle.replicated(
-                            number, "broker-" + number, brokers.get(number)::catalog, System::nanoTime))
+                            number,
+                            "broker-" + number,
+                            brokers.get(number)::catalog,
+                            () -> 20 * System.nanoTime())) // shortens the wait for a leader
                     .toList());
             led.forEach(shard -> node.router().shard(shard.number()).follow(shard));
         }

@@ -35,27 +35,37 @@ import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.lease.Leases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 
 /**
  * Real shards behind two nodes in one process. The leader node leads them all; the front node reaches them through
  * links that encode every request and result, and that can lose a response.
  */
 final class MessagingFixture implements AutoCloseable {
+    static { // ten seconds are too few on a busy machine
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+    }
+
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10_911);
 
     final List<Broker> brokers = new ArrayList<>();
     /** How many of the next responses the links lose. */
     final AtomicInteger responsesToLose = new AtomicInteger();
+
+    /** The front node's time. It stands still, so that no receive takes a slow shard for a missing one. */
+    final AtomicLong nodeTimeMs = new AtomicLong(System.currentTimeMillis());
 
     private final Node leader;
     private final Node front;
@@ -116,7 +126,7 @@ final class MessagingFixture implements AutoCloseable {
     private Node node(List<ShardHandle> handles) {
         Broker first = brokers.get(0);
         return new Node(
-                new ShardRouter(handles), first.authentication(), first.memory(), first.readers(), first.clock());
+                new ShardRouter(handles), first.authentication(), first.memory(), first.readers(), nodeTimeMs::get);
     }
 
     /** Leaves the front node without a leader for the shard. */

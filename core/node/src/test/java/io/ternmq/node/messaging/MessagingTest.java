@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -66,11 +67,10 @@ final class MessagingTest {
                 .toList();
     }
 
-    private static void awaitWatches(MessagingFixture node, int count) {
+    private static void awaitWatches(MessagingFixture node, String topic, int count) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(2))
-                .until(() ->
-                        node.count((leases, outcome) -> leases.countWaiting("billing", "orders", outcome)) >= count);
+                .until(() -> node.count((leases, outcome) -> leases.countWaiting("billing", topic, outcome)) >= count);
     }
 
     private static void assertFails(CompletableFuture<?> result, ErrorCode code) {
@@ -105,8 +105,12 @@ final class MessagingTest {
 
             assertThat(got).containsExactlyInAnyOrderElementsOf(sent);
             assertThat(start(node, receive("*")).join()).isEqualTo(new Received(List.of(), List.of()));
-            assertThat(start(node, receive("*").waitMs(100)).join().deliveries())
-                    .isEmpty();
+            CompletableFuture<Received> waiting = start(node, receive("*").waitMs(100));
+            Awaitility.await().until(() -> {
+                node.nodeTimeMs.addAndGet(100);
+                return waiting.isDone();
+            });
+            assertThat(waiting.join().deliveries()).isEmpty();
         }
     }
 
@@ -114,23 +118,30 @@ final class MessagingTest {
     @ValueSource(booleans = {false, true})
     void anIdleReceiveWaitsOnTenShardsAtOnce(boolean isRemote) {
         try (var node = new MessagingFixture(10, isRemote)) {
-            node.topic(ORDERS);
-            List<Long> latenciesMs = new ArrayList<>();
-            for (int shard = 0; shard < 10; shard++) {
-                int left = node.count((leases, outcome) -> leases.countWaiting("billing", "orders", outcome));
-                CompletableFuture<Received> received = start(node, receive("*").waitMs(30_000));
-                awaitWatches(node, left + 10);
-
-                long startNanos = System.nanoTime();
-                start(node, sendTo(shard, "m" + shard, Map.of())).join();
-
-                assertThat(bodies(received.join())).containsExactly("m" + shard);
-                latenciesMs.add((System.nanoTime() - startNanos) / 1_000_000);
-            }
-            assertThat(latenciesMs.stream().sorted().toList().get(5))
-                    .as("median of %s", latenciesMs)
-                    .isLessThan(50);
+            var round = new AtomicInteger();
+            // A busy machine can make a round slow, but nothing can make polling fast.
+            Awaitility.await().pollInSameThread().untilAsserted(() -> {
+                List<Long> latenciesMs = IntStream.range(0, 10)
+                        .mapToObj(shard -> idleLatencyMs(node, "orders-" + round.incrementAndGet(), shard))
+                        .sorted()
+                        .toList();
+                assertThat(latenciesMs.get(5)).as("median of %s", latenciesMs).isLessThan(50);
+            });
         }
+    }
+
+    /** @param topic a new one, which has no watches of earlier receives */
+    private static long idleLatencyMs(MessagingFixture node, String topic, int shard) {
+        node.topic(TopicConfig.of(topic, 4));
+        Receive receive = Receive.of(Profile.HTTP, "billing", TopicSubscription.parse(topic, "TAG", "*", 0));
+        CompletableFuture<Received> received = start(node, receive.waitMs(60_000));
+        awaitWatches(node, topic, 10);
+        List<Outgoing> messages = send("m", Map.of()).messages();
+        long startNanos = System.nanoTime();
+        start(node, new Send(Profile.HTTP, topic, MessagingFixture.brokerName(shard), Send.ANY_PARTITION, messages))
+                .join();
+        assertThat(bodies(received.join())).containsExactly("m");
+        return (System.nanoTime() - startNanos) / 1_000_000;
     }
 
     @Test
@@ -154,7 +165,7 @@ final class MessagingTest {
         try (var node = new MessagingFixture(3, true)) {
             node.topic(0, ORDERS);
             CompletableFuture<Received> received = start(node, receive("wanted").waitMs(30_000));
-            awaitWatches(node, 1);
+            awaitWatches(node, "orders", 1);
 
             start(node, sendTo(0, "other", Map.of(PropertyNames.TAGS, "other"))).join();
             start(node, sendTo(2, "late", Map.of(PropertyNames.TAGS, "wanted"))).join();

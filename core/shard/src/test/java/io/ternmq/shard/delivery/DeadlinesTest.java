@@ -1,8 +1,8 @@
 package io.ternmq.shard.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,10 @@ class DeadlinesTest {
         deadlines.schedule(nowMs -> due.add("behind the jump"), TEN_YEARS_MS + 5_000);
         deadlines.schedule(nowMs -> due.add("a turn behind the jump"), TEN_YEARS_MS + 90_000);
 
-        assertTimeout(Duration.ofSeconds(5), () -> pollAll(TEN_YEARS_MS));
+        long beforeNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        pollAll(TEN_YEARS_MS);
+        assertThat(Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - beforeNs))
+                .isLessThan(Duration.ofSeconds(5));
         assertThat(due).containsExactlyInAnyOrder("soon", "in a week");
 
         pollAll(TEN_YEARS_MS + 4_000);

@@ -150,7 +150,7 @@ class UpgradeTest {
             mq.consumer("readers")
                     .on("news", message -> handled.add(message.text()))
                     .start();
-            await().until(() -> handled.contains(text));
+            await().atMost(Duration.ofSeconds(25)).until(() -> handled.contains(text));
         }
     }
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Closing a queue with several members, each of which has something in hand and waits for more. */
 class ClosingTest {
 
-    private static final List<String> TOPICS = List.of("orders", "receipts", "parcels");
+    private static final List<String> TOPICS =
+            IntStream.range(0, 24).mapToObj(i -> "orders-" + i).toList();
 
     private final PlayedEngine engine = new PlayedEngine();
     private final TernMQ mq = EngineMQ.of(engine, OpenOptions.NONE);
@@ -38,23 +39,24 @@ class ClosingTest {
         List<PlayedEngine.Reading> open = List.copyOf(engine.reads.values());
         assertThat(open).hasSize(TOPICS.size());
         CompletableFuture<Void> closing = CompletableFuture.runAsync(mq::close);
-        await().until(() -> open.stream().allMatch(reading -> reading.answer().isCancelled()));
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> open.stream().allMatch(reading -> reading.answer().isCancelled()));
         assertThat(closing).isNotDone();
         mayEnd.countDown();
-        assertThat(closing).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(closing).succeedsWithin(Duration.ofSeconds(25));
     }
 
     @Test
     void allAreWaitedForAtTheSameTime() throws Exception {
-        start(Duration.ofSeconds(4));
-        assertThat(CompletableFuture.runAsync(mq::close)).succeedsWithin(Duration.ofSeconds(11));
+        start(Duration.ofSeconds(1));
+        assertThat(CompletableFuture.runAsync(mq::close)).succeedsWithin(Duration.ofSeconds(TOPICS.size() - 1));
     }
 
     @Test
     void whoWaitsForEverForItsHandlersIsClosedWithTheQueue() throws Exception {
         start(ChronoUnit.FOREVER.getDuration());
         mayEnd.countDown();
-        assertThat(CompletableFuture.runAsync(mq::close)).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(CompletableFuture.runAsync(mq::close)).succeedsWithin(Duration.ofSeconds(25));
     }
 
     private void start(Duration closeTimeout) throws Exception {
@@ -72,6 +74,6 @@ class ClosingTest {
                     .start();
             engine.give(new Partition(topic, "a", 0), 0, 1, 1);
         }
-        assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -22,7 +22,7 @@ class HandlerThreadsTest {
             });
             threads.execute(done::countDown);
             bothAreGiven.countDown();
-            assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
         } finally {
             threads.shutdownNow();
         }

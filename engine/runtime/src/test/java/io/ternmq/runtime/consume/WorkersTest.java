@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,11 +65,11 @@ class WorkersTest {
                 ended.incrementAndGet();
             });
             workers.add(upTo(10));
-            await().until(() -> begun.get() == 3);
+            await().atMost(Duration.ofSeconds(25)).until(() -> begun.get() == 3);
             workers.add(upTo(10));
             assertThat(begun).hasValue(3);
             end.countDown();
-            await().until(() -> ended.get() == 20);
+            await().atMost(Duration.ofSeconds(25)).until(() -> ended.get() == 20);
         } finally {
             executor.shutdownNow();
         }
@@ -135,7 +136,7 @@ class WorkersTest {
         workers.add(upTo(10));
         begun.await();
         executor.shutdownNow();
-        assertThat(executor.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(executor.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
         assertThat(workers.isShutdown()).isTrue();
         assertThat(refused).containsExactlyInAnyOrder(2, 3, 4, 5, 6, 7, 8, 9); // by two threads
     }

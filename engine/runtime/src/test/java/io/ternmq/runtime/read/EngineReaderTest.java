@@ -82,7 +82,7 @@ class EngineReaderTest {
         Reader reader = reader();
         whenLookedAt = reader::close; // by another thread, at that moment
         assertThat(CompletableFuture.supplyAsync(() -> reader.read(10, LONG)))
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(Duration.ofSeconds(25))
                 .isEqualTo(List.of());
     }
 
@@ -98,7 +98,9 @@ class EngineReaderTest {
         Duration shortly = Duration.ofMillis(1);
         Reader reader = reader();
         // so short a wait can be over before the partition is asked
-        await().pollInSameThread().until(() -> reader.read(10, shortly).isEmpty() && !waiting.isEmpty());
+        await().atMost(Duration.ofSeconds(25))
+                .pollInSameThread()
+                .until(() -> reader.read(10, shortly).isEmpty() && !waiting.isEmpty());
         assertThat(waiting).extracting(ReadRequest::waitAtMost).containsOnly(shortly);
     }
 

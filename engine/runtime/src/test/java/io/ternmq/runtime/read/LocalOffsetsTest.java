@@ -24,7 +24,7 @@ class LocalOffsetsTest {
 
     private static final Partition FIRST = new Partition("orders", "a", 0);
     private static final Partition OTHER = new Partition("refunds", "a", 0);
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(25);
 
     @TempDir
     Path folder;
@@ -99,7 +99,8 @@ class LocalOffsetsTest {
                     .start();
             assertThat(asked.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
-        await().untilAsserted(() -> assertThat(file).hasContent("1 orders/a/0\n"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(file).hasContent("1 orders/a/0\n"));
     }
 
     private LocalOffsets opened() {

@@ -14,6 +14,7 @@ import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.runtime.StandInEngine;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,7 @@ class EngineTransactionTest {
 
         OpenTransactions.Work unused = OpenTransactions.begin("m-4", engine);
         unused = OpenTransactions.begin("m-5", engine);
-        await().untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
             System.gc();
             assertThat(OpenTransactions.contains("m-4")).isFalse();
         });

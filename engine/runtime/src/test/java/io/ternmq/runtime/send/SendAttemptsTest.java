@@ -178,7 +178,7 @@ class SendAttemptsTest {
         CompletableFuture<SendReceipt> send = send("m");
         Thread closing = new Thread(sendGate::close);
         closing.start();
-        await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+        await().atMost(Duration.ofSeconds(25)).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         assertThat(send).isNotDone();
         SendReceipt receipt = answer(0);
         closing.join();

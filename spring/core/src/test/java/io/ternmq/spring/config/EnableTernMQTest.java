@@ -7,6 +7,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.spring.TernListener;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.listener.TernListenerRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -66,8 +67,9 @@ class EnableTernMQTest {
         try (var context = new AnnotationConfigApplicationContext(DottedNames.class)) {
             context.getBean(TernTemplate.class).send("order.created", "order 42", "x");
             context.getBean(TernTemplate.class).send("order.paid", "order 43", "x");
-            await().untilAsserted(() -> assertThat(context.getBean(DottedNames.class).handled)
-                    .containsExactlyInAnyOrder("order.created [order 42]", "order%2Epaid [order 43]"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(context.getBean(DottedNames.class).handled)
+                            .containsExactlyInAnyOrder("order.created [order 42]", "order%2Epaid [order 43]"));
         }
     }
 
@@ -76,8 +78,9 @@ class EnableTernMQTest {
         try (var context = new AnnotationConfigApplicationContext(Shop.class)) {
             TernTemplate template = context.getBean(TernTemplate.class);
             template.send("orders", new Order("42", 2));
-            await().untilAsserted(() ->
-                    assertThat(context.getBean(Shop.class).charged).containsExactly(new Order("42", 2)));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() ->
+                            assertThat(context.getBean(Shop.class).charged).containsExactly(new Order("42", 2)));
             assertThat(template.request("prices", new Order("43", 3), Integer.class))
                     .isEqualTo(30);
             assertThat(context.getBean(TernListenerRegistry.class).listeners()).hasSize(2);
@@ -90,8 +93,9 @@ class EnableTernMQTest {
             context.getBean(TernTemplate.class).send("orders", "1");
             context.getBean(TernTemplate.class).send("payments", "2");
 
-            await().untilAsserted(() -> assertThat(context.getBean(TwoTopicsInOneGroup.class).handled)
-                    .containsExactlyInAnyOrder("charged 1", "booked 2"));
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(context.getBean(TwoTopicsInOneGroup.class).handled)
+                            .containsExactlyInAnyOrder("charged 1", "booked 2"));
         }
     }
 }

@@ -104,8 +104,9 @@ class ActuatorTest {
                 .send(Message.to("fragile").key("k1").body("secret one"))
                 .id();
         template.send("fragile", "secret two");
-        await().untilAsserted(() ->
-                assertThat(call(HttpRequest.newBuilder(), "ternmq/fragile")).contains("\"deadLetters\":2"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(call(HttpRequest.newBuilder(), "ternmq/fragile"))
+                        .contains("\"deadLetters\":2"));
         assertThat(call(HttpRequest.newBuilder(), "ternmq/fragile/dead-letters"))
                 .contains(first, "\"keys\":[\"k1\"]", "no stock", "\"resolved\":false")
                 .doesNotContain("secret");
@@ -113,9 +114,11 @@ class ActuatorTest {
         isBroken.set(false);
         assertThat(answer(post("{}"), "ternmq/fragile/dead-letters/" + first).statusCode())
                 .isEqualTo(200);
-        await().untilAsserted(() -> assertThat(handled).containsExactly("secret one"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(handled).containsExactly("secret one"));
         assertThat(call(post("{\"action\":\"retry\"}"), "ternmq/fragile")).contains("\"deadLetters\":0");
-        await().untilAsserted(() -> assertThat(handled).containsExactly("secret one", "secret two"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(handled).containsExactly("secret one", "secret two"));
 
         assertThat(answer(post("{}"), "ternmq/fragile/dead-letters/unknown").statusCode())
                 .isEqualTo(404);

@@ -254,12 +254,12 @@ class ListenerSignatureTest {
     @ParameterizedTest
     @ValueSource(strings = {"mono", "mono-void", "flux", "stage", "future", "object", "suspend"})
     void returnedWorkIsAwaitedAndItsFailureCounts(String topic) throws InterruptedException {
-        await().until(() -> lag(topic) == 0);
+        await().atMost(Duration.ofSeconds(25)).until(() -> lag(topic) == 0);
         messages.send(topic, "succeeds");
         CompletableFuture<?> gate = (CompletableFuture<?>) next(topic);
         assertThat(lag(topic)).isOne();
         gate.complete(null);
-        await().until(() -> lag(topic) == 0);
+        await().atMost(Duration.ofSeconds(25)).until(() -> lag(topic) == 0);
 
         messages.send(topic, "fails");
         ((CompletableFuture<?>) next(topic)).completeExceptionally(new IllegalStateException("no"));

@@ -8,6 +8,7 @@ import io.ternmq.Message;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.listener.TernListenerContainer;
 import io.ternmq.spring.listener.TernListenerRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -42,8 +43,9 @@ class ListenerTest {
 
     private void awaitDeadLetterOf(String group) {
         Admin admin = template.queue().admin();
-        await().untilAsserted(() ->
-                assertThat(admin.topic(admin.deadLetterTopic(group))).isPresent());
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() ->
+                        assertThat(admin.topic(admin.deadLetterTopic(group))).isPresent());
     }
 
     @Test
@@ -140,9 +142,11 @@ class ListenerTest {
         assertThat(got("held", 1)).containsExactly("first");
         held.pause();
         template.send("held", "second");
-        await().during(300, TimeUnit.MILLISECONDS)
+        await().atMost(Duration.ofSeconds(25))
+                .during(300, TimeUnit.MILLISECONDS)
                 .untilAsserted(() -> assertThat(listeners.got("held")).isEmpty());
-        await().untilAsserted(() -> assertThat(held.lag().messages()).isEqualTo(1));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(held.lag().messages()).isEqualTo(1));
         held.resume();
         assertThat(got("held", 1)).containsExactly("second");
         held.stop();
@@ -154,7 +158,8 @@ class ListenerTest {
         List<String> heard = new CopyOnWriteArrayList<>();
         registry.register("late", "late", consumer -> consumer.on("late", message -> heard.add(message.text())));
         template.send("late", "now");
-        await().untilAsserted(() -> assertThat(heard).containsExactly("now"));
+        await().atMost(Duration.ofSeconds(25))
+                .untilAsserted(() -> assertThat(heard).containsExactly("now"));
         assertThat(registry.remove("late")).isTrue();
         assertThat(registry.remove("late")).isFalse();
     }

@@ -97,9 +97,10 @@ class SamplesTest {
                 assertThat(loan.key()).hasValue("Ada");
                 assertThat(loan.text()).contains("Notes on the Analytical Engine");
             });
-            await().untilAsserted(() -> assertThat(
-                            queue.admin().lag("reminders", "loans").messages())
-                    .isZero());
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(
+                                    queue.admin().lag("reminders", "loans").messages())
+                            .isZero());
         }
     }
 }

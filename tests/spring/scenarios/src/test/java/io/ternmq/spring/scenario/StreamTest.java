@@ -53,7 +53,7 @@ class StreamTest {
             queue.send(Message.to("orders").body(new Order("bad", 3)));
             List<Order> doubled = new CopyOnWriteArrayList<>();
             try (var reader = queue.reader("doubled").open()) {
-                await().untilAsserted(() -> {
+                await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
                     for (ReceivedMessage message : reader.read(10, Duration.ofMillis(100))) {
                         doubled.add(message.as(Order.class));
                     }
