@@ -7,6 +7,7 @@ import io.ternmq.log.DataFormat;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.pubsub.UpgradeCheck;
 import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
@@ -60,6 +61,12 @@ public final class ClusteredServer implements AutoCloseable {
         router.resize(config.cluster().shard().count(), this::newHandle);
         this.runtime =
                 new NodeRuntime(config.settings(), router, keys, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
+        runtime.node().provide(UpgradeCheck.class, shard -> this::olderReplica);
+    }
+
+    private @Nullable String olderReplica() {
+        ClusterNode node = shards.get(0).node();
+        return node == null ? "this node is starting" : node.olderReplica();
     }
 
     private ShardHandle newHandle(int number) {

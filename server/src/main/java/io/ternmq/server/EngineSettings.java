@@ -201,7 +201,10 @@ final class EngineSettings {
                 serverConfig.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX),
                 serverConfig.get(ServerSetting.MQTT_OUTBOUND_ALIASES_MAX),
                 serverConfig.get(ServerSetting.MQTT_WILL_GRACE),
-                serverConfig.get(ServerSetting.MQTT_SYS_INTERVAL));
+                serverConfig.get(ServerSetting.MQTT_SYS_INTERVAL),
+                serverConfig.get(ServerSetting.MQTT_TOPIC_LEVELS_MAX),
+                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_PROPERTIES_SIZE_MAX)),
+                serverConfig.get(ServerSetting.MQTT_WILLS_SIZE_MAX));
     }
 
     static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls) {
@@ -221,6 +224,7 @@ final class EngineSettings {
                         TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
                         serverConfig.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
                         serverConfig.get(ServerSetting.MQTT_SUBSCRIPTIONS_MAX),
+                        serverConfig.get(ServerSetting.MQTT_FILTERS_LENGTH_MAX),
                         serverConfig.get(ServerSetting.MQTT_SESSIONS_MAX),
                         serverConfig.get(ServerSetting.MQTT_RETAINED_MAX),
                         limits.memoryBytesMax(),

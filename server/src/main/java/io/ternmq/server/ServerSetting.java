@@ -185,6 +185,12 @@ public final class ServerSetting {
             "10000",
             "Maximum number of subscriptions of one MQTT client; further ones are rejected.");
 
+    public static final Setting<Integer> MQTT_FILTERS_LENGTH_MAX = new Setting<>(
+            "mqtt.filters-length-max",
+            WholeNumber.of(1_024, 1_048_576),
+            "1048576",
+            "Maximum number of characters in all filters of one MQTT client.");
+
     public static final Setting<Integer> MQTT_RETAINED_MAX = new Setting<>(
             "mqtt.retained-max",
             WholeNumber.of(0, 20_000_000),
@@ -228,6 +234,18 @@ public final class ServerSetting {
             "256KiB",
             "Maximum size of an MQTT packet other than PUBLISH, and of the properties of a PUBLISH.");
 
+    public static final Setting<Long> MQTT_PROPERTIES_SIZE_MAX = new Setting<>(
+            "mqtt.properties-size-max",
+            Quantity.bytes(KIB, 32_000),
+            "32000",
+            "Maximum stored size of an MQTT message's topic name and properties.");
+
+    public static final Setting<Integer> MQTT_TOPIC_LEVELS_MAX = new Setting<>(
+            "mqtt.topic-levels-max",
+            WholeNumber.of(1, 256),
+            "128",
+            "Maximum number of levels in an MQTT topic name or filter.");
+
     public static final Setting<Integer> MQTT_CLIENT_ID_LENGTH_MAX = new Setting<>(
             "mqtt.client-id-length-max",
             WholeNumber.of(23, 4_096),
@@ -263,6 +281,9 @@ public final class ServerSetting {
             Quantity.time(0, DAY_MS),
             "10s",
             "How long MQTT clients have to reconnect after a restart or leader change before their wills are published.");
+
+    public static final Setting<Long> MQTT_WILLS_SIZE_MAX = new Setting<>(
+            "mqtt.wills-size-max", Quantity.bytes(KIB, 24 * MIB), "16MiB", "Maximum stored size of all MQTT wills.");
 
     public static final Setting<Long> MQTT_SYS_INTERVAL = new Setting<>(
             "mqtt.sys-interval",
@@ -702,6 +723,7 @@ public final class ServerSetting {
             MQTT_SESSION_MESSAGES_MAX,
             MQTT_SESSIONS_MAX,
             MQTT_SUBSCRIPTIONS_MAX,
+            MQTT_FILTERS_LENGTH_MAX,
             MQTT_RETAINED_MAX,
             MQTT_TOPICS_MAX,
             MQTT_TOPIC_MAP,
@@ -709,12 +731,15 @@ public final class ServerSetting {
             MQTT_OUTBOUND_ALIASES_MAX,
             MQTT_PACKET_SIZE_MAX,
             MQTT_HEADER_SIZE_MAX,
+            MQTT_PROPERTIES_SIZE_MAX,
+            MQTT_TOPIC_LEVELS_MAX,
             MQTT_CLIENT_ID_LENGTH_MAX,
             MQTT_RECEIVE_MAX,
             MQTT_IN_FLIGHT_MAX,
             MQTT_KEEP_ALIVE_MAX,
             MQTT_CONNECT_TIMEOUT,
             MQTT_WILL_GRACE,
+            MQTT_WILLS_SIZE_MAX,
             MQTT_SYS_INTERVAL,
             CLUSTER_NAME,
             CLUSTER_NODES,

@@ -11,10 +11,12 @@ import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.leader.LeaderLog;
 import io.ternmq.cluster.leader.LeadershipTransfer;
+import io.ternmq.cluster.leader.OlderReplicas;
 import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.recovery.CorruptRanges;
@@ -186,6 +188,19 @@ public final class ClusterNode implements AutoCloseable {
      */
     public @Nullable String requestKeyExchange(NodeAddress node, String request) throws IOException {
         return PeerRpc.KEY.call(node, settings.identity(), request, KEY_MS_MAX);
+    }
+
+    /** Describes a replica that may run an older version; null if there is none. Blocks while it asks them. */
+    public @Nullable String olderReplica() {
+        ClockMonitor.Nodes nodes = local.nodes();
+        if (nodes == null) {
+            return "the replicas are unknown";
+        }
+        try (var peers = new Peers(nodes.group(), settings.identity())) {
+            return OlderReplicas.find(Peers.others(nodes.group(), nodes.own()), peers::status);
+        } catch (IOException e) {
+            return "the replicas cannot be asked: " + e.getMessage();
+        }
     }
 
     public ClusterLayout layout() {

@@ -6,6 +6,7 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.IOException;
+import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
@@ -244,6 +245,31 @@ public final class LogReader {
             return plausible && isIndexed(queueNo, position, scratch) ? ReadStatus.READ : ReadStatus.NONE;
         });
         return probe == ReadStatus.READ ? readEntry(entries, 0, sink, scratch) : tryReadAt(position, sink, scratch);
+    }
+
+    /**
+     * Like {@link #tryReadAt(int, long, RecordSink, ReadScratch)}, with a hint that is derived from the record.
+     *
+     * @param queueOf receives the unverified record, and returns its queue's number or -1
+     */
+    public ReadStatus tryReadAt(
+            ToIntFunction<MessageRecord> queueOf, long position, RecordSink sink, ReadScratch scratch) {
+        ReadStatus probe = readWithRetry(position, scratch, segment -> {
+            int length = looksLikeMessage(segment, position, scratch)
+                    ? scratch.view().getInt(MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN)
+                    : Integer.MAX_VALUE;
+            // A larger record is most of its entry, so reading it twice would save nothing.
+            if (length > ReadScratch.SPAN_BYTES_MAX
+                    || segment.file().read(scratch.cleared(length), position - segment.begin()) < length) {
+                return ReadStatus.NONE;
+            }
+            MessageRecord record = new MessageRecord().wrap(scratch.view(), 0, length);
+            int queueNo = record.validate() == null ? queueOf.applyAsInt(record) : -1;
+            return queueNo >= 0 && isIndexed(queueNo, position, scratch) ? ReadStatus.READ : ReadStatus.NONE;
+        });
+        return probe == ReadStatus.READ
+                ? readEntry(scratch.entries(), 0, sink, scratch)
+                : tryReadAt(position, sink, scratch);
     }
 
     /**

@@ -388,7 +388,7 @@ final class RetentionSimulation {
                 assertThat(positions.lastKey() - positions.firstKey() + 1)
                         .as("a range without holes in %s", name)
                         .isEqualTo(positions.size());
-                checkLookups(log, queue, positions.firstEntry());
+                checkLookups(log, catalog, queue, positions.firstEntry());
             }
         }
         return bytes;
@@ -423,7 +423,7 @@ final class RetentionSimulation {
     }
 
     /** A message is found by its key, and by the position in the id that its sender got. */
-    private void checkLookups(CommitLog log, Queue queue, Map.Entry<Long, Long> message) {
+    private void checkLookups(CommitLog log, Catalog catalog, Queue queue, Map.Entry<Long, Long> message) {
         Stored known = queue.acknowledged.get(message.getKey());
         if (known == null) {
             return;
@@ -438,6 +438,7 @@ final class RetentionSimulation {
         assertThat(FormerPosition.read(
                         log.reader(),
                         log.keys(),
+                        catalog,
                         known.firstPosition(),
                         (buffer, index, length, offset) -> offset == message.getKey(),
                         scratch))

@@ -23,8 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     @Override
     public Page<MqttSessionView> sessions(SessionQuery query, Page.Request page) {
-        return fill(page, (state, part) -> state.sessions(query, part));
+        return fill(page, part -> step((state, result) -> state.sessions(query, part, result)));
     }
 
     @Override
@@ -96,7 +96,8 @@ final class MqttAdministration implements ShardMqtt.Running {
     @Override
     public Page<MqttSubscriptionView> subscriptions(String clientId, String topic, Page.Request page) {
         requireValid(topic.isEmpty() ? null : TopicName.validate(topic));
-        return fill(page, (state, part) -> state.subscriptions(clientId, topic, part));
+        return fill(
+                page, part -> step((state, result) -> result.onSuccess(state.subscriptions(clientId, topic, part))));
     }
 
     @Override
@@ -130,7 +131,9 @@ final class MqttAdministration implements ShardMqtt.Running {
     private Page<String> retainedTopics(String filter, Page.Request page) {
         requireValid(TopicFilter.validate(filter));
         boolean unused = this.<Boolean>step((state, result) -> awaitLoaded(state, LOAD_WAITS_MAX, result));
-        return fill(page, (state, part) -> state.retainedTopics(TopicFilter.of(filter), part));
+        return fill(
+                page,
+                part -> step((state, result) -> result.onSuccess(state.retainedTopics(TopicFilter.of(filter), part))));
     }
 
     /** The first use of MQTT begins to load the other shards' retained messages. */
@@ -153,12 +156,12 @@ final class MqttAdministration implements ShardMqtt.Running {
     }
 
     /** Joins the short pages of several steps. */
-    private <T> Page<T> fill(Page.Request page, BiFunction<SessionAdministration, Page.Request, Page<T>> parts) {
+    private static <T> Page<T> fill(Page.Request page, Function<Page.Request, Page<T>> parts) {
         List<T> items = new ArrayList<>();
         String next = page.after();
         for (int i = 0; i < STEPS_PER_PAGE_MAX && next != null && items.size() < page.limit(); i++) {
             var request = new Page.Request(next, page.limit() - items.size());
-            Page<T> part = step((state, result) -> result.onSuccess(parts.apply(state, request)));
+            Page<T> part = parts.apply(request);
             items.addAll(part.items());
             next = part.next();
         }

@@ -9,7 +9,9 @@ import static io.ternmq.mqtt.WireClient.PUBLISH;
 import static io.ternmq.mqtt.WireClient.PUBREC;
 import static io.ternmq.mqtt.WireClient.QOS_1;
 import static io.ternmq.mqtt.WireClient.QOS_2;
+import static io.ternmq.mqtt.WireClient.RETAIN;
 import static io.ternmq.mqtt.WireClient.TOPIC_ALIAS;
+import static io.ternmq.mqtt.WireClient.WILL;
 import static io.ternmq.mqtt.WireClient.props;
 import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each limit of a connection has its reason code, and a log line that names its setting. */
 class ConnectionLimitTest {
     private static final MqttConnectionLimits LIMITS =
-            new MqttConnectionLimits(3, 1 << 20, 1_024, 30, 3, 2, 600, 20_000, 5_000, 2, 1, 0, 0);
+            new MqttConnectionLimits(3, 1 << 20, 1_024, 30, 3, 2, 600, 20_000, 5_000, 2, 1, 0, 0, 200, 1_024, 1_024);
 
     private static WireScene scene;
     private final String topic = scene.name() + "/topic";
@@ -90,6 +92,52 @@ class ConnectionLimitTest {
         WireClient client = scene.client(5).store(QOS_1, topic, "x".repeat(5_000));
         client.publish(0, topic, 0, props(0x03, "x".repeat(1_024)), "");
         assertNamed("mqtt.header-size-max", client.expectEnd(0x95));
+    }
+
+    @Test
+    void topicLevels() throws IOException {
+        String deepest = "a/".repeat(199) + "a";
+        WireClient client = scene.client(5).subscribed("$share/g/" + deepest.replace('a', 'b'), 0);
+        assertThat(scene.client(5)
+                        .subscribed(deepest, 0)
+                        .store(0, deepest, "")
+                        .take()
+                        .topic())
+                .isEqualTo(deepest);
+        for (String name : List.of(deepest + "/a", "a/".repeat(300))) {
+            Packet rejection = client.publish(QOS_1, name, 1, NONE, "").expect(PUBACK);
+            assertThat(rejection.code()).isEqualTo(0x90);
+            assertNamed("mqtt.topic-levels-max", rejection.reason());
+            rejection = client.subscribe(NONE, name, 0);
+            assertThat(rejection.code()).isEqualTo(0x8F);
+            assertNamed("mqtt.topic-levels-max", rejection.reason());
+        }
+    }
+
+    @Test
+    void propertiesSize() throws IOException {
+        String name = topic + "x".repeat(400);
+        WireClient client = scene.client(5).store(QOS_1, name, "");
+        Packet rejection = client.publish(QOS_1 | RETAIN, name, 2, NONE, "stores the name again")
+                .expect(PUBACK);
+        assertThat(rejection.code()).isEqualTo(0x83);
+        assertNamed("mqtt.properties-size-max", rejection.reason());
+    }
+
+    @Test
+    void aSmallWillBeyondTheLimitIsKeptInMemory() throws IOException {
+        WireClient watcher = scene.client(5).subscribed(topic, 0);
+        scene.socket(5)
+                .connect(CLEAN | WILL, 0, NONE, "first", NONE, topic, "x".repeat(600))
+                .accepted();
+        WireClient second = scene.socket(5)
+                .connect(CLEAN | WILL, 0, NONE, "second", NONE, topic, "gone")
+                .accepted();
+        assertThat(scene.server.row("will/first")).isNotEmpty();
+        assertThat(scene.server.row("will/second")).isEmpty();
+        assertLogged("mqtt.wills-size-max");
+        second.drop();
+        assertThat(watcher.take().payload()).isEqualTo("gone");
     }
 
     @Test

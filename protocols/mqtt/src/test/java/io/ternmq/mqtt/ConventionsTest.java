@@ -237,6 +237,33 @@ class ConventionsTest {
     }
 
     @Test
+    void aDelayedMessageIsRetainedWhenItIsDue() throws IOException {
+        scene.client(5)
+                .store(QOS_1 | RETAIN, topic, "old")
+                .store(QOS_1 | RETAIN, "$delayed/30/" + topic, "replaced")
+                .store(QOS_2 | RETAIN, "$delayed/30/" + topic, props(0x26, "a", "1"), "new")
+                .store(QOS_1 | RETAIN, "$delayed/60/" + topic, "");
+        scene.server.restart();
+        WireClient live = scene.client(5).subscribed(topic, 0);
+        assertThat(live.take().payload()).isEqualTo("old");
+        scene.advance(31);
+        scene.client(5).store(QOS_1, "wakes-the-shard", "");
+        assertThat(List.of(live.take().payload(), live.take().payload())).containsExactly("replaced", "new");
+        until(() -> scene.server.row("delayed").endsWith(" 2"));
+
+        scene.server.restart();
+        live = scene.client(5).subscribed(topic, 0);
+        Packet retained = live.take();
+        assertThat(retained.payload() + " " + retained.flags()).isEqualTo("new " + RETAIN);
+        assertThat(retained.all(USER_PROPERTY)).containsExactly("a=1");
+        scene.advance(30);
+        scene.client(5).store(QOS_1, "wakes-the-shard", "");
+        assertThat(live.take().payload()).as("and nothing is repeated").isEmpty();
+        until(() -> scene.server.row("delayed").endsWith(" 3"));
+        scene.client(5).subscribed(topic, 0).ping();
+    }
+
+    @Test
     void aDelayedQos2MessageIsStoredOnceAcrossARestart() throws IOException {
         scene.session(5, id)
                 .publish(QOS_2, "$delayed/5/" + topic, 7, NONE, "once")
@@ -263,7 +290,7 @@ class ConventionsTest {
         "$delayed/5/$SYS/broker/uptime, 0, 0x90",
         "$delayed/5/$delayed/5/t, 0, 0x90",
         "$delayed/5/TERN_MQTT_RETAINED, 0, 0x90",
-        "$delayed/5/t, 1, 0x83"
+        "$delayed/5/TERN_MQTT_DELAYED, 1, 0x90"
     })
     void anInvalidDelayedMessageIsRejected(String name, int flags, int code) throws IOException {
         Packet rejection =

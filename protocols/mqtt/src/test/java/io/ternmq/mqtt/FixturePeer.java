@@ -145,7 +145,12 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
                     MessageRecord record = new MessageRecord();
                     for (int i = 0; i < positions.length; i++) {
                         boolean unused = FormerPosition.read(
-                                visited.reader(), visited.keys(), positions[i], found.sink(i, record), scratch);
+                                visited.reader(),
+                                visited.keys(),
+                                open.catalog(),
+                                positions[i],
+                                found.sink(i, record),
+                                scratch);
                     }
                 });
     }

@@ -133,6 +133,40 @@ class HomeShardsTest {
     }
 
     @Test
+    void eachSparkplugNodeStaysInOrderAcrossItsTopics() throws Exception {
+        try (var from = new WireClient(server.port(), 4);
+                var to = new WireClient(server.port(), 4)) {
+            to.connect(WireClient.CLEAN, 0, WireClient.NONE, "host").accepted().subscribed("spBv1.0/#", 0);
+            from.connect(WireClient.CLEAN, 0, WireClient.NONE, "gateway").accepted();
+            List<String> types = List.of("NBIRTH/%d", "DBIRTH/%d/pump", "DDATA/%d/valve", "NDATA/%d", "NDEATH/%d");
+            List<String> sent = IntStream.range(0, 600)
+                    .mapToObj(i -> "spBv1.0/plant/" + types.get(i % 5).formatted(i / 50))
+                    .toList();
+            sent.forEach(name -> from.publish(0, name, 0, WireClient.NONE, ""));
+            from.flush();
+            List<String> received = new ArrayList<>();
+            while (received.size() < sent.size()) {
+                received.add(to.take().topic());
+            }
+            Function<String, String> node = name -> name.split("/", -1)[3];
+            assertThat(received.stream().collect(Collectors.groupingBy(node)))
+                    .isEqualTo(sent.stream().collect(Collectors.groupingBy(node)));
+            assertThat(shards).allMatch(shard -> shard.stored("spBv1%2E0") > 0);
+        }
+    }
+
+    @Test
+    void aDelayedRetainedMessageReachesItsShard() throws Exception {
+        try (var client = TestClient.connect(server.uri(), "from")) {
+            retain(client, "$delayed/5/" + nameIn(1, "state"), "later");
+            server.clock.advance(6_000);
+            client.publish(nameIn(0, "wakes-the-shard"), "", 1);
+            await().atMost(PATIENCE)
+                    .until(() -> rows(shards.get(1), "retained/").size() == 1);
+        }
+    }
+
+    @Test
     void aTopicOfAnEarlierReleaseStaysInTheFirstShard() throws Exception {
         try (var from = TestClient.connect(server.uri(), "from")) {
             from.publish(nameIn(0, "old"), "creates the topic", 1);

@@ -28,6 +28,7 @@ import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TopicRules;
+import io.ternmq.node.pubsub.UpgradeCheck;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordEncoder;
@@ -82,9 +83,16 @@ final class MqttFixture implements AutoCloseable {
             .withCheckpoint(new LogSettings.CheckpointInterval(MIB, Long.MAX_VALUE));
 
     /** Limits with which offline sessions and retained messages leave the heap at once. */
-    static final SessionLimits ON_DISK = new SessionLimits(7 * 86_400L, 100_000, 10_000, 1_000, 10_000, MIB, 0);
+    static final SessionLimits ON_DISK =
+            new SessionLimits(7 * 86_400L, 100_000, 10_000, 1 << 20, 1_000, 10_000, MIB, 0);
 
     final TurnedClock clock = new TurnedClock(START_MS);
+    final ReadCounter reads = new ReadCounter();
+
+    /** From the next start on, it answers for the other nodes of a cluster. */
+    @Nullable
+    UpgradeCheck upgradeCheck;
+
     private final Path folder;
     private final MqttConnectionLimits connections;
     private SessionLimits limits;
@@ -156,7 +164,7 @@ final class MqttFixture implements AutoCloseable {
                 }
             };
             hasStopped.set(false);
-            ShardLog log = ShardLog.open(settings, DiskDirectory.open(folder), clock, listener);
+            ShardLog log = ShardLog.open(settings, reads.of(DiskDirectory.open(folder)), clock, listener);
             shardLog = log;
             Shard opened = Shard.lead(settings, log, clock, clock, listener);
             opened.start();
@@ -199,6 +207,10 @@ final class MqttFixture implements AutoCloseable {
         PubSub.register(node);
         Tunnels.register(node);
         ShardMqtt.register(node);
+        if (upgradeCheck != null) {
+            UpgradeCheck check = upgradeCheck;
+            node.provide(UpgradeCheck.class, leader -> check);
+        }
         nodes.add(node);
         return node;
     }
@@ -372,8 +384,12 @@ final class MqttFixture implements AutoCloseable {
 
     /** @return what is kept of a client's session; empty when there is nothing */
     String session(String clientId) {
-        String row = broker.catalog().setting(new SettingKey(SettingKey.MQTT, "session/" + clientId));
-        return row == null ? "" : row;
+        return row("session/" + clientId);
+    }
+
+    /** Returns a row of MQTT's state; empty if there is none. */
+    String row(String key) {
+        return Objects.requireNonNullElse(broker.catalog().setting(new SettingKey(SettingKey.MQTT, key)), "");
     }
 
     /** @return how many messages of a kept session its client has finished with, as far as that is stored */

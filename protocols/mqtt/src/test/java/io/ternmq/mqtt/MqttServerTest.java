@@ -252,7 +252,7 @@ class MqttServerTest {
     @Test
     void whoSharesGoesOnWhenMessagesHaveExpiredThatItWasToGet() throws Exception {
         server.close();
-        SessionLimits noMemory = new SessionLimits(DAY_S, 10, 10, 10, 10, 4, SessionLimits.BY_BUDGET);
+        SessionLimits noMemory = new SessionLimits(DAY_S, 10, 10, 1 << 20, 10, 10, 4, SessionLimits.BY_BUDGET);
         server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, noMemory);
         MqttConnectionOptions oneByOne = TestClient.options(0);
         oneByOne.setReceiveMaximum(1);
@@ -345,7 +345,7 @@ class MqttServerTest {
     @Test
     void theOldestMessagesGoWhereTooManyWait() throws Exception {
         server.close();
-        SessionLimits few = new SessionLimits(DAY_S, 10, 10, 10, 10, 1 << 20, SessionLimits.BY_BUDGET);
+        SessionLimits few = new SessionLimits(DAY_S, 10, 10, 1 << 20, 10, 10, 1 << 20, SessionLimits.BY_BUDGET);
         server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, few);
         try (var away = TestClient.connect(server.uri(), "away", TestClient.options(DAY_S))) {
             away.client.subscribe("many", 1);

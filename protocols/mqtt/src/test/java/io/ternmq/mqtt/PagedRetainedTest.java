@@ -78,7 +78,7 @@ class PagedRetainedTest {
 
     @Test
     void theLimitCountsPagesAndNamesItsSetting() throws Exception {
-        SessionLimits two = new SessionLimits(60, 10, 10, 10, 2, 1 << 20, 0);
+        SessionLimits two = new SessionLimits(60, 10, 10, 1 << 20, 10, 2, 1 << 20, 0);
         try (var server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, two);
                 var from = TestClient.connect(server.uri(), "from")) {
             from.retain("a/1", "1");

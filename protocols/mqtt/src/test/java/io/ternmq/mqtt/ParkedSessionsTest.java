@@ -8,6 +8,7 @@ import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.catalog.Names;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -244,7 +247,7 @@ class ParkedSessionsTest {
 
     @Test
     void aCleanStartOrTheExpiryEndsItAndTheLimitCountsIt() throws Exception {
-        server.restart(new SessionLimits(HOUR_S, 10, 10, 2, 10, 1 << 20, 0), TopicRules.DEFAULT);
+        server.restart(new SessionLimits(HOUR_S, 10, 10, 1 << 20, 2, 10, 1 << 20, 0), TopicRules.DEFAULT);
         park("cleaned", "a");
         park("expiring", "a");
         assertThatThrownBy(() -> persistent("third"))
@@ -264,7 +267,7 @@ class ParkedSessionsTest {
 
     @Test
     void messagesThatMatchManyFiltersOfOthersDoNotDisplaceItsOwn() throws Exception {
-        server.restart(new SessionLimits(HOUR_S, 3, 1_000, 10, 10, 1 << 20, 0), TopicRules.DEFAULT);
+        server.restart(new SessionLimits(HOUR_S, 3, 1_000, 1 << 20, 10, 10, 1 << 20, 0), TopicRules.DEFAULT);
         park("quiet", "quiet");
         try (var busy = persistent("busy")) {
             busy.client.subscribe(IntStream.range(128, 256)
@@ -330,5 +333,32 @@ class ParkedSessionsTest {
         publish("value/0", "value/5100", "value/1000", "value/9999", "one/more");
 
         assertThat(resume("home")).containsExactly("value/0", "value/1000", "value/9999", "one/more");
+    }
+
+    @Test
+    void nothingIsPagedUntilAllNodesCanReadPages() throws Exception {
+        var isUpgraded = new AtomicBoolean();
+        var checkCount = new AtomicInteger();
+        server.upgradeCheck = () -> {
+            checkCount.incrementAndGet();
+            return isUpgraded.get() ? null : "b:1 runs an earlier version";
+        };
+        server.restart();
+        try (var client = persistent("device")) {
+            client.client.publish("state", new byte[1], 1, true);
+        }
+        WireScene.until(() -> {
+            server.clock.advance(500);
+            return checkCount.get() >= 2;
+        });
+        assertThat(server.stored(PagedMap.TOPIC)).isEqualTo(-1);
+        assertThat(server.row("retained-paged")).isEmpty();
+
+        isUpgraded.set(true);
+        WireScene.until(() -> {
+            server.clock.advance(500);
+            return server.session("device").isEmpty()
+                    && server.row("retained/state").isEmpty();
+        });
     }
 }

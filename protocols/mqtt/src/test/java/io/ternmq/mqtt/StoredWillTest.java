@@ -1,6 +1,7 @@
 package io.ternmq.mqtt;
 
 import static io.ternmq.mqtt.WireClient.CLEAN;
+import static io.ternmq.mqtt.WireClient.CONNACK;
 import static io.ternmq.mqtt.WireClient.NONE;
 import static io.ternmq.mqtt.WireClient.PUBACK;
 import static io.ternmq.mqtt.WireClient.QOS_1;
@@ -19,6 +20,7 @@ import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -138,24 +140,21 @@ class StoredWillTest {
     }
 
     @Test
-    void aMessageWhosePropertiesCannotBeStoredIsRejectedAndAsAWillDropped() throws IOException {
-        WireClient watcher = scene.client(5).subscribed(topic, 0);
-        String text = "x".repeat(40_000);
+    void aMessageOrWillWhosePropertiesCannotBeStoredIsRejected() throws IOException {
+        String text = "x".repeat(32_000);
         for (int retain : List.of(0, RETAIN)) {
             Packet rejection = scene.client(5)
-                    .publish(QOS_1 | retain, topic, 1, props(0x03, text), "m")
+                    .store(QOS_1 | retain, "$delayed/9999/" + topic, props(0x03, text.substring(300)), "m")
+                    .publish(QOS_1 | retain, topic, 2, props(0x03, text), "m")
                     .expect(PUBACK);
             assertThat(rejection.code()).isEqualTo(0x83);
-            assertThat(rejection.reason()).contains("expected");
+            assertThat(rejection.reason()).contains("mqtt.properties-size-max");
         }
-        scene.socket(5)
-                .connect(WILL | 0x20, 0, LASTING, "large", props(0x18, 1L, 0x03, text), topic, "m")
-                .accepted()
-                .drop();
-        device("ordinary", 2).drop();
-        scene.advance(3);
-        assertThat(watcher.take().payload()).isEqualTo("ordinary");
-        assertThat(scene.warnings).anyMatch(line -> line.contains("Dropped the will of the MQTT client 'large'"));
+        Packet rejection = scene.socket(5)
+                .connect(WILL | 0x20, 0, LASTING, "large", props(0x03, text), topic, "m")
+                .expect(CONNACK);
+        assertThat(rejection.code()).isEqualTo(0x83);
+        assertThat(rejection.reason()).contains("mqtt.properties-size-max");
     }
 
     @Test
@@ -164,5 +163,36 @@ class StoredWillTest {
         scene.server.restart();
         scene.client(5).ping();
         assertThat(scene.warnings).anyMatch(line -> line.contains("corrupt stored will"));
+    }
+
+    @Test
+    void largeWillsLeaveRoomForSessionsAndSmallWills() throws IOException {
+        String large = "x".repeat(65_000);
+        List<WireClient> accepted = new ArrayList<>();
+        Packet last;
+        do {
+            accepted.add(scene.socket(5).connect(CLEAN | WILL, 0, NONE, "large" + accepted.size(), NONE, topic, large));
+            last = accepted.get(accepted.size() - 1).expect(CONNACK);
+        } while (last.code() == 0 && accepted.size() < 200);
+        assertThat(last.code()).isEqualTo(0x97);
+        assertThat(last.reason()).contains("mqtt.wills-size-max");
+        assertThat(scene.warnings).anyMatch(line -> line.contains("mqtt.wills-size-max"));
+
+        WireClient small = device("small", 0);
+        assertThat(row("small")).isNotEmpty();
+        small.disconnect();
+        accepted.set(
+                0,
+                scene.socket(5)
+                        .connect(CLEAN | WILL, 0, NONE, "large0", NONE, topic, large)
+                        .accepted());
+        assertThat(row("large0")).as("a takeover replaces its own will").isNotEmpty();
+        for (WireClient client : accepted.subList(0, accepted.size() - 1)) {
+            client.disconnect();
+        }
+        scene.socket(5)
+                .connect(CLEAN | WILL, 0, NONE, "next", NONE, topic, large)
+                .accepted()
+                .disconnect();
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.Node;
+import io.ternmq.node.pubsub.UpgradeCheck;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.PemFiles;
 import io.ternmq.tls.ServerIdentity;
@@ -113,6 +114,15 @@ final class MqttWebSocketTest {
         return Stream.of(
                 Named.of("one server", singlePort()),
                 Named.of("follower", port(nodes(false).get(0))));
+    }
+
+    @Test
+    void theLeaderFindsThatAllNodesCanReadPages() {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> nodes.stream()
+                        .flatMap(node -> Stream.ofNullable(
+                                node.node().router().metadata().local()))
+                        .anyMatch(leader -> leader.service(UpgradeCheck.class).problem() == null));
     }
 
     @ParameterizedTest

@@ -285,7 +285,7 @@ public final class Broker implements AutoCloseable {
      * @return false if the message no longer exists
      */
     public boolean readMessage(long position, RecordSink sink, ReadScratch scratch) {
-        return FormerPosition.read(shard.reader(), shard.keys(), position, sink, scratch);
+        return FormerPosition.read(shard.reader(), shard.keys(), catalog(), position, sink, scratch);
     }
 
     /** Removes members whose heartbeat timed out, and expired queue locks. */

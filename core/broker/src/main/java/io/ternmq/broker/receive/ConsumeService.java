@@ -8,7 +8,6 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
@@ -120,26 +119,18 @@ public final class ConsumeService {
     /**
      * Reads messages by log position, following relocations and skipping deleted messages.
      *
-     * @param likelyTopic the messages of its first queue are verified by the index, without reading whole log entries
      * @param positions must not be modified afterwards
      * @param found receives each message on a reader thread
      * @param callback called after the last lookup
      */
-    public void readAt(
-            Client client, String likelyTopic, long[] positions, FoundRecord found, Callback<Boolean> callback) {
+    public void readAt(Client client, long[] positions, FoundRecord found, Callback<Boolean> callback) {
         client.principal().requireRead();
-        Topic likely = broker.catalog().topic(likelyTopic);
-        int queueNo = likely == null ? -1 : likely.queueNo(0);
         boolean unused = readOnReaderThread(
                 client,
                 scratch -> {
                     MessageRecord record = new MessageRecord();
                     for (int i = 0; i < positions.length; i++) {
-                        RecordSink sink = found.sink(i, record);
-                        if (broker.shard().reader().tryReadAt(queueNo, positions[i], sink, scratch)
-                                != LogReader.ReadStatus.READ) {
-                            boolean unusedFound = broker.readMessage(positions[i], sink, scratch);
-                        }
+                        boolean unusedFound = broker.readMessage(positions[i], found.sink(i, record), scratch);
                     }
                     return () -> callback.onSuccess(true);
                 },

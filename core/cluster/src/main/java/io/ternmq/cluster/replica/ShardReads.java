@@ -63,8 +63,8 @@ public final class ShardReads {
             if (isLacking(open, positions[i] + 1)) {
                 return false;
             }
-            boolean unused =
-                    FormerPosition.read(open.reader(), open.keys(), positions[i], found.sink(i, record), scratch);
+            boolean unused = FormerPosition.read(
+                    open.reader(), open.keys(), catalog.get(), positions[i], found.sink(i, record), scratch);
         }
         return true;
     }

@@ -2,12 +2,16 @@ package io.ternmq.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.NodeStatus.Phase;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.log.LogEnd;
+import java.io.IOException;
 import java.util.List;
 import org.agrona.concurrent.CachedEpochClock;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,5 +67,22 @@ class UpgradeTakeoverTest {
     @CsvSource({"OLDER_VERSION, false", "STARTING, false", "STARTED, true"})
     void theBalancerGivesShardsOnlyToStartedNodesOfThisVersion(Phase successor, boolean canLead) {
         assertThat(LeaderBalance.canLead(status(successor, 3))).isEqualTo(canLead);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OLDER_VERSION, b:10911 runs an earlier version", ", b:10911 does not respond", "STARTING,", "STARTED,"
+    })
+    void aReplicaIsUpgradedOnlyIfItSaysSo(@Nullable Phase second, @Nullable String problem) {
+        var replicas = List.of(
+                NodeMembership.peer("a", NodeAddress.parse("a:10911")),
+                NodeMembership.peer("b", NodeAddress.parse("b:10911")));
+        assertThat(OlderReplicas.find(replicas, id -> {
+                    Phase phase = id.toString().equals("a") ? Phase.STARTED : second;
+                    if (phase == null) {
+                        throw new IOException("refused");
+                    }
+                    return status(phase, 1);
+                }))
+                .isEqualTo(problem);
     }
 }

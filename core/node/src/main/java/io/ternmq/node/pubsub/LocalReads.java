@@ -21,8 +21,9 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads small records of the metadata shard's internal topics on the event loop. A read may block on the disk, but it
- * keeps a lookup and the resulting decision in one event loop task. Event loop only.
+ * Reads records of the metadata shard's internal topics, blocking on a cold disk. An instance belongs to one thread.
+ * The event loop reads only a few small records, to keep a lookup and its decision in one turn; for more, see
+ * {@link StateStore#offload}.
  */
 public final class LocalReads {
     private static final int MOVED_CANDIDATES_MAX = 1_000_000;
@@ -32,7 +33,9 @@ public final class LocalReads {
     private final MessageRecord record = new MessageRecord();
     private @Nullable ReadScratch scratch;
 
-    LocalReads(PubSubContext context) {
+    /** @param scratch null to allocate one when it is needed */
+    LocalReads(PubSubContext context, @Nullable ReadScratch scratch) {
+        this.scratch = scratch;
         this.context = context;
     }
 
@@ -66,14 +69,30 @@ public final class LocalReads {
 
     /** @param key the key that the record must have; null for any */
     byte @Nullable [] body(String topic, long offset, @Nullable String key) {
+        return read(topic, key, MessageRecord::body, sink -> readOffset(topic, offset, sink));
+    }
+
+    /**
+     * Decodes the record at an offset of the topic's first queue. Returns null if it no longer exists or is corrupt,
+     * which the log reports.
+     *
+     * @throws RejectedException if it cannot be read
+     */
+    public <T> @Nullable T message(String topic, long offset, Function<MessageRecord, T> decoder) {
+        return read(topic, null, decoder, sink -> {
+            LogReader.ReadStatus status = readOffset(topic, offset, sink);
+            return status == LogReader.ReadStatus.DAMAGED ? LogReader.ReadStatus.NONE : status;
+        });
+    }
+
+    private LogReader.ReadStatus readOffset(String topic, long offset, RecordSink sink) {
         Topic known = context.catalog().topic(topic);
-        if (known == null
-                || shard().queues().copy(known.queueNo(0), offset, 1, entry) == 0
-                || entry.firstOffset() != offset
-                || entry.isHole(0)) {
-            return null;
-        }
-        return read(topic, key, MessageRecord::body, sink -> shard().reader().readEntry(entry, 0, sink, scratch()));
+        return known == null
+                        || shard().queues().copy(known.queueNo(0), offset, 1, entry) == 0
+                        || entry.firstOffset() != offset
+                        || entry.isHole(0)
+                ? LogReader.ReadStatus.NONE
+                : shard().reader().readEntry(entry, 0, sink, scratch());
     }
 
     /**
@@ -126,7 +145,7 @@ public final class LocalReads {
 
     /**
      * Returns the positions at which a queue's entries with the key were first stored, in any order and possibly
-     * repeated. They include the newest {@code countMax}.
+     * repeated. They include the newest {@code countMax}, and rarely a record with another key.
      *
      * @param fromMs no entry that was stored before this time is needed
      * @param fromPosition the lowest position to return
@@ -139,7 +158,8 @@ public final class LocalReads {
             return positions;
         }
         // The index orders entries by their last move, so old entries may come before the newest.
-        int candidatesMax = shard().queues().movedEnd(known.queueNo(0)) > 0 ? MOVED_CANDIDATES_MAX : countMax;
+        boolean hasMoved = hasMoved(known);
+        int candidatesMax = hasMoved ? MOVED_CANDIDATES_MAX : countMax;
         LongArrayList candidates = new LongArrayList();
         try {
             int unused = shard().keys()
@@ -147,13 +167,20 @@ public final class LocalReads {
         } catch (IOException e) {
             throw unreadable("the key index (" + e.getMessage() + ")");
         }
+        if (!hasMoved && hasMoved(known)) {
+            return positions(queue, key, fromMs, fromPosition, countMax);
+        }
         for (int i = 0; i < candidates.size() && candidates.getLong(i) >= fromPosition; i++) {
-            Long first = readAt(known, candidates.getLong(i), FormerPosition::first);
+            Long first = hasMoved ? readAt(known, candidates.getLong(i), FormerPosition::first) : candidates.get(i);
             if (first != null && first >= fromPosition) {
                 positions.addLong(first);
             }
         }
         return positions;
+    }
+
+    private boolean hasMoved(Topic queue) {
+        return shard().queues().movedEnd(queue.queueNo(0)) > 0;
     }
 
     /** Returns a key as a word of the {@code KEYS} property. */

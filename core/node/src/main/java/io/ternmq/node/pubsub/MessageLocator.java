@@ -38,7 +38,6 @@ public final class MessageLocator {
         context.consuming()
                 .readAt(
                         context.client(),
-                        MqttRecords.RETAINED_TOPIC,
                         positions(local, locations),
                         renumbered(local, found),
                         callback.after(all -> readOthers(locations, others, found, callback)));

@@ -16,6 +16,9 @@ public final class MqttRecords {
     /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
     public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
 
+    /** Receives delayed retained messages when they are due. Only the server writes to it. */
+    public static final String DELAYED_TOPIC = "TERN_MQTT_DELAYED";
+
     /** The property with the MQTT topic name, if that cannot be derived from the topic and tag. */
     public static final String NAME_PROPERTY = "MQTT_TOPIC";
 

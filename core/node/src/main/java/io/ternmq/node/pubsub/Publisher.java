@@ -3,6 +3,7 @@ package io.ternmq.node.pubsub;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * the home of every name is the metadata shard.
  */
 public final class Publisher {
+    private static final String SPARKPLUG = "spBv1.0/";
+    private static final int SPARKPLUG_NODE_LEVELS = 4;
 
     private final PubSubContext context;
     private final HomeShard metadata;
@@ -95,9 +98,25 @@ public final class Publisher {
     }
 
     private int home(Topic topic, String name) {
-        return links.isEmpty() || !Partitioner.isUnified(context.catalog(), topic)
+        return links.isEmpty()
+                        || !Partitioner.isUnified(context.catalog(), topic)
+                        || topic.name().equals(MqttRecords.DELAYED_TOPIC)
                 ? 0
-                : Partitioner.hashedShard(name, links.size() + 1);
+                : Partitioner.hashedShard(orderingKey(name), links.size() + 1);
+    }
+
+    /**
+     * Only the messages of one shard are in order. Sparkplug numbers those of an edge node across all its topics,
+     * {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, so they must share a home.
+     */
+    private static String orderingKey(String name) {
+        List<String> levels = name.startsWith(SPARKPLUG) ? TopicFilter.split(name) : List.of();
+        return levels.size() < SPARKPLUG_NODE_LEVELS ? name : levels.get(1) + TopicName.SEPARATOR + levels.get(3);
+    }
+
+    /** Creates a topic as its first publication would, and rejects if a publication to it would be rejected. */
+    public void requireWritable(String topic, Callback<Topic> callback) {
+        metadata.createTopic(context.client(), topic, callback);
     }
 
     private HomeLink link(int shard) {

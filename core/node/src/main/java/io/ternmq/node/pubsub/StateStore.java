@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateStore {
     private static final int READ_BYTES_MAX = 64 * 1024;
+    private static final long BUSY_RETRY_MS = 20;
 
     private final PubSubContext context;
     private final LocalReads reads;
+    private final UpgradeGate upgrade;
 
     /**
      * A part of a queue.
@@ -35,7 +38,8 @@ public final class StateStore {
 
     StateStore(PubSubContext context) {
         this.context = context;
-        this.reads = new LocalReads(context);
+        this.reads = new LocalReads(context, null);
+        this.upgrade = new UpgradeGate(context, this);
     }
 
     static SettingKey key(String name) {
@@ -74,9 +78,38 @@ public final class StateStore {
         return reads;
     }
 
+    /**
+     * Runs blocking work on a reader thread, waiting while all are busy.
+     *
+     * @param work may reject by throwing
+     */
+    public <T> void offload(Function<LocalReads, T> work, Callback<T> callback) {
+        boolean isSubmitted = context.broker()
+                .readers()
+                .submit(
+                        context.client().replies(),
+                        scratch -> {
+                            try {
+                                T result = work.apply(new LocalReads(context, scratch));
+                                return () -> callback.onSuccess(result);
+                            } catch (RejectedException rejection) {
+                                return () -> callback.onRejected(rejection);
+                            }
+                        },
+                        () -> callback.onUnknown("the log could not be read"));
+        if (!isSubmitted) {
+            context.later(BUSY_RETRY_MS, () -> offload(work, callback));
+        }
+    }
+
     /** Opens a map whose entries are on disk. Call once for each name. */
     public PagedMap openMap(String name) {
         return new PagedMap(this, name, context::nowMs);
+    }
+
+    /** Returns whether the first page may be written. In a cluster it is false at first; ask only when that is needed. */
+    public boolean mayBeginPaging() {
+        return upgrade.isOpen();
     }
 
     public AtomicBatch newBatch() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param tag the tag; null if the name has only one level
  */
 public record TopicName(String topic, @Nullable String tag) {
-    /** Maximum levels of a topic name or filter. */
-    public static final int LEVELS_MAX = 128;
+    /** Maximum levels of a topic name or filter; the upper bound of the setting {@code mqtt.topic-levels-max}. */
+    public static final int LEVELS_MAX = 256;
 
     public static final char SEPARATOR = '/';
 

@@ -8,9 +8,12 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.function.ToIntFunction;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -103,14 +106,20 @@ public final class FormerPosition {
      * Reads the message stored at a position, following any move.
      *
      * @param keys the key index of the same log
+     * @param catalog finds the message's queue, whose index verifies it without reading its whole log entry
      * @return false if the message no longer exists
      */
-    public static boolean read(LogReader reader, KeyIndex keys, long position, RecordSink sink, ReadScratch scratch) {
-        if (reader.readAt(position, sink, scratch)) {
+    public static boolean read(
+            LogReader reader, KeyIndex keys, Catalog catalog, long position, RecordSink sink, ReadScratch scratch) {
+        ToIntFunction<MessageRecord> queueOf = record -> {
+            Topic topic = catalog.topic(record.topic());
+            return topic != null && topic.hasQueue(record.queueId()) ? topic.queueNo(record.queueId()) : -1;
+        };
+        if (reader.tryReadAt(queueOf, position, sink, scratch) == LogReader.ReadStatus.READ) {
             return true;
         }
         long movedTo = follow(keys, position);
-        return movedTo >= 0 && reader.readAt(movedTo, sink, scratch);
+        return movedTo >= 0 && reader.tryReadAt(queueOf, movedTo, sink, scratch) == LogReader.ReadStatus.READ;
     }
 
     private static long hash(long position) {

@@ -124,6 +124,12 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         }
         MqttSessions sessions = mqttConnections.sessions();
         long expiryS = client.isV5() || packet.isCleanStart() ? packet.expiryS() : sessions.expirySMax();
+        if (expiryS > sessions.expirySMax()) {
+            mqttConnections.reportLowered("mqtt.session-expiry-max", clientId, expiryS, sessions.expirySMax());
+        }
+        if (keepAliveS() != packet.keepAliveS()) {
+            mqttConnections.reportLowered("mqtt.keep-alive-max", clientId, packet.keepAliveS(), keepAliveS());
+        }
         int inFlightMax = Math.min(limits.inFlightMax(), packet.receiveMax());
         sessions.connect(
                 new MqttSessions.ConnectRequest(clientId, user, packet.isCleanStart(), expiryS, inFlightMax, client),

@@ -38,6 +38,9 @@ final class LastWill {
     /** Until when any new connection of its client discards it, because the server had ended the previous one. */
     long graceEndMs;
 
+    /** What it takes of {@code mqtt.wills-size-max}; 0 unless it is stored. */
+    long storedBytes;
+
     int attempts;
     boolean isStored;
     boolean isPublishing;

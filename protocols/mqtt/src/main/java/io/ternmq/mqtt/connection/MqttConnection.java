@@ -11,6 +11,7 @@ import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -510,6 +511,9 @@ final class MqttConnection implements SessionConnection {
      * Closes the connection after a rejection. Transient errors send no reason code, so that the client reconnects.
      */
     void end(RejectedException cause) {
+        if (cause.errorCode() != ErrorCode.STOPPED) {
+            mqttConnections.warn("request", "Closed " + describe(), cause.detail());
+        }
         switch (cause.errorCode().kind()) {
             case BUSY, UNAVAILABLE -> close();
             default -> end(ReasonCode.of(cause.errorCode()), cause.detail());

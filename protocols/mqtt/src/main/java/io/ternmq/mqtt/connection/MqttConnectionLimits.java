@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.connection;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The limits and timing of MQTT connections.
  *
@@ -16,6 +18,9 @@ package io.ternmq.mqtt.connection;
  * @param outboundAliasesMax the aliases that the server assigns per connection, if the client allows as many
  * @param willGraceMs how long clients have to reconnect after a restart, before their wills are published
  * @param sysIntervalMs the time between updates of {@code $SYS/broker/#}; 0 disables them
+ * @param levelsMax the levels of a topic name or filter
+ * @param propertiesBytesMax the stored size of a message's topic name and properties
+ * @param willsBytesMax the stored size of all wills
  */
 public record MqttConnectionLimits(
         int connectionsMax,
@@ -30,7 +35,10 @@ public record MqttConnectionLimits(
         int topicAliasesMax,
         int outboundAliasesMax,
         long willGraceMs,
-        long sysIntervalMs) {
+        long sysIntervalMs,
+        int levelsMax,
+        int propertiesBytesMax,
+        long willsBytesMax) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
@@ -46,11 +54,41 @@ public record MqttConnectionLimits(
     private static final int WRITE_HIGH_BYTES = 256 * KIB;
 
     public static final MqttConnectionLimits DEFAULT = new MqttConnectionLimits(
-            4_096, 4 * MIB + 64 * KIB, 256 * KIB, 1_024, 1_000, 1_000, 0, 30_000, 10_000, 0, 16, 10_000, 10_000);
+            4_096,
+            4 * MIB + 64 * KIB,
+            256 * KIB,
+            1_024,
+            1_000,
+            1_000,
+            0,
+            30_000,
+            10_000,
+            0,
+            16,
+            10_000,
+            10_000,
+            128,
+            32_000,
+            16 * MIB);
 
     /** Returns the write buffer's high water mark, above which delivery pauses. */
     public int writeHighBytes() {
         return WRITE_HIGH_BYTES;
+    }
+
+    /**
+     * Returns an error message if a topic name or filter has too many levels, or else null.
+     *
+     * @param prefixLevels the levels that do not count
+     */
+    @Nullable
+    String levelsProblem(String kind, String name, int prefixLevels) {
+        long levels = name.length() < levelsMax
+                ? 0
+                : name.chars().filter(c -> c == '/').count() + 1 - prefixLevels;
+        return levels > levelsMax
+                ? kind + ": " + levels + " levels (expected: at most " + levelsMax + "; see mqtt.topic-levels-max)"
+                : null;
     }
 
     public MqttConnectionLimits with(int newConnectionsMax, long newStalledMs, int newTopicAliasesMax) {
@@ -67,6 +105,9 @@ public record MqttConnectionLimits(
                 newTopicAliasesMax,
                 outboundAliasesMax,
                 willGraceMs,
-                sysIntervalMs);
+                sysIntervalMs,
+                levelsMax,
+                propertiesBytesMax,
+                willsBytesMax);
     }
 }

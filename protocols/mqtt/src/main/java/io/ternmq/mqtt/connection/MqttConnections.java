@@ -8,6 +8,7 @@ import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,6 +41,7 @@ public final class MqttConnections {
     private final Charge requests;
     private final RateLimitedLog warnings;
     private final Set<MqttConnection> open = new LinkedHashSet<>();
+    private final Set<String> loweredSettings = new HashSet<>();
     private final MqttTraffic traffic = new MqttTraffic();
     private final SysTopics sys;
     private final Wills wills;
@@ -131,6 +133,18 @@ public final class MqttConnections {
         warnings.warn(category, Packets.abbreviate(event) + ": " + Packets.abbreviate(detail));
     }
 
+    /** Logs once per setting that it has replaced a client's request. Many clients ask for the maximum by default. */
+    void reportLowered(String setting, String clientId, long requestedS, long grantedS) {
+        if (loweredSettings.add(setting)) {
+            LOG.info(
+                    "The MQTT client '{}' asked for {} s and gets {} s (see {}); further cases are not logged",
+                    Packets.abbreviate(clientId),
+                    requestedS,
+                    grantedS,
+                    setting);
+        }
+    }
+
     /**
      * Counts a client toward the connection limit.
      *
@@ -220,6 +234,7 @@ public final class MqttConnections {
         requestsWait = false;
         mqttSessions.sweep();
         wills.sweep();
+        publishService.sweep();
         sys.sweep();
     }
 

@@ -83,7 +83,7 @@ final class PublishHandler {
         }
         PublishContent content;
         try {
-            content = PublishTopics.resolve(sent, mqttConnections.pubSub().nowMs());
+            content = PublishTopics.resolve(sent, client.id(), mqttConnections);
         } catch (PacketRejection rejection) {
             acknowledgement.reject(rejection.reason(), rejection.detail());
             return;

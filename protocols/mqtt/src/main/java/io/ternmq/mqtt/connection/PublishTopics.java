@@ -2,6 +2,7 @@ package io.ternmq.mqtt.connection;
 
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.util.concurrent.TimeUnit;
@@ -21,12 +22,15 @@ final class PublishTopics {
     /**
      * Returns the message as it is to be stored: {@code $delayed/SECONDS/topic} becomes a delayed message to the topic.
      *
-     * @throws PacketRejection if no client may publish to the topic
+     * @throws PacketRejection if no client may publish to the topic, or the message exceeds a limit
      */
-    static PublishContent resolve(PublishContent content, long nowMs) {
-        PublishContent resolved = content.topic().startsWith(DELAYED_PREFIX) ? delayed(content, nowMs) : content;
+    static PublishContent resolve(PublishContent content, String clientId, MqttConnections server) {
+        PublishContent resolved = content.topic().startsWith(DELAYED_PREFIX)
+                ? delayed(content, server.pubSub().nowMs())
+                : content;
         String topic = resolved.topic();
-        String problem = TopicName.validate(topic);
+        String tooDeep = server.limits().levelsProblem("topic", topic, 0);
+        String problem = tooDeep == null ? TopicName.validate(topic) : tooDeep;
         if (problem != null) {
             throw new PacketRejection(ReasonCode.TOPIC_INVALID, problem);
         }
@@ -35,7 +39,29 @@ final class PublishTopics {
             throw new PacketRejection(
                     ReasonCode.TOPIC_INVALID, "topic: '" + topic + "' (expected: not a system topic)");
         }
+        checkSize(resolved, clientId, server);
         return resolved;
+    }
+
+    private static void checkSize(PublishContent content, String clientId, MqttConnections server) {
+        if (content.payload().length > MessageRecordLayout.BODY_BYTES_MAX) {
+            throw new PacketRejection(
+                    ReasonCode.IMPLEMENTATION_SPECIFIC,
+                    "payload: " + content.payload().length + " bytes (expected: at most "
+                            + MessageRecordLayout.BODY_BYTES_MAX
+                            + "; the rest of mqtt.packet-size-max is for headers)");
+        }
+        int bytesMax = server.limits().propertiesBytesMax();
+        if (content.storedPropertyBytesMax(clientId) > bytesMax) {
+            TopicName target = server.pubSub().mapping().place(content.topic(), firstLevel -> true);
+            long bytes = content.storedPropertyBytes(target, clientId);
+            if (bytes > bytesMax) {
+                throw new PacketRejection(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC,
+                        "topic name and properties: " + bytes + " bytes as stored (expected: at most " + bytesMax
+                                + "; see mqtt.properties-size-max)");
+            }
+        }
     }
 
     private static PublishContent delayed(PublishContent content, long nowMs) {
@@ -51,10 +77,6 @@ final class PublishTopics {
                     ReasonCode.TOPIC_INVALID,
                     "delay: " + seconds + " (expected: at most " + DELAY_S_MAX
                             + " seconds, or a Unix time within as many of now)");
-        }
-        if (content.isRetained() && delayMs > 0) {
-            throw new PacketRejection(
-                    ReasonCode.IMPLEMENTATION_SPECIFIC, "RETAIN flag: set (expected: not for a delayed message)");
         }
         return content.to(parts.group(2), Math.max(0, delayMs));
     }

@@ -112,7 +112,10 @@ final class SubscribeHandler {
     /** Returns why the filter is rejected, or null if it is allowed. */
     private @Nullable FilterError validateFilter(String text) {
         boolean isShared = text.startsWith(SharedFilter.PREFIX);
-        String problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
+        String problem = mqttConnections.limits().levelsProblem("filter", text, isShared ? 2 : 0);
+        if (problem == null) {
+            problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
+        }
         if (problem == null && isShared) {
             problem = SharedFilter.of(text).problem(mqttConnections.pubSub().mapping());
             if (problem != null) { // MQTT 3 has no reason strings

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The wills of all clients. Each is stored as the row {@code will/CLIENT} before the CONNACK, so the next leader or the
  * restarted server publishes it if the client does not return. The row is removed after the will is published, so a
- * crash in between publishes it twice. Event loop only.
+ * crash in between publishes it twice.
+ *
+ * <p>Rows are shared with sessions and retained messages, so wills get only {@code mqtt.wills-size-max} of them, and
+ * large wills only the first half of that. Event loop only.
  */
 final class Wills {
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
@@ -39,6 +42,11 @@ final class Wills {
     private static final int ROW_HEAP_BYTES = 500;
 
     private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
+
+    /** Counting at least this much for each will also limits the number of rows. */
+    private static final int STORED_BYTES_MIN = 256;
+
+    private static final int SMALL_BYTES_MAX = 4 * 1024;
 
     /** After a restart, all wills may be due in the same second. */
     private static final int PER_SWEEP_MAX = 2_000;
@@ -55,6 +63,7 @@ final class Wills {
     /** The client ids whose rows are out of date. */
     private final Set<String> unsaved = new LinkedHashSet<>();
 
+    private long storedBytes;
     private boolean isClosed;
 
     Wills(MqttConnections connections, PubSub pubSub) {
@@ -75,6 +84,7 @@ final class Wills {
                 return;
             }
             will.charge.add(will.heapBytes());
+            setStoredBytes(will, storedBytes(clientId, text));
             byClientId.put(clientId, will);
             if (will.dueMs > nowMs && will.dueMs != LastWill.NOT_DUE) {
                 schedule(will, will.dueMs);
@@ -104,11 +114,38 @@ final class Wills {
         if (!SysTopics.isBridgeState(clientId, will.content)) {
             PublishContent unused = authorize(will, user(will));
         }
+        long bytes = storedBytes(clientId, will.text());
+        LastWill replaced = byClientId.get(clientId);
+        String problem = sizeProblem(bytes, replaced == null ? 0 : replaced.storedBytes);
+        if (problem != null && bytes > SMALL_BYTES_MAX) {
+            throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, problem);
+        }
         if (!will.charge.tryAdd(will.heapBytes())) {
             throw new PacketRejection(
                     ReasonCode.QUOTA_EXCEEDED, pubSub.memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
         }
         return will;
+    }
+
+    private static long storedBytes(String clientId, String text) {
+        return Math.max(STORED_BYTES_MIN, (long) ByteBufUtil.utf8Bytes(clientId) + ByteBufUtil.utf8Bytes(text));
+    }
+
+    private void setStoredBytes(LastWill will, long bytes) {
+        storedBytes += bytes - will.storedBytes;
+        will.storedBytes = bytes;
+    }
+
+    /** Returns an error message if a will of this size may not be stored, or else null. */
+    private @Nullable String sizeProblem(long bytes, long replacedBytes) {
+        boolean isLarge = bytes > SMALL_BYTES_MAX;
+        long bytesMax = connections.limits().willsBytesMax() / (isLarge ? 2 : 1);
+        long totalBytes = storedBytes - replacedBytes + bytes;
+        return totalBytes <= bytesMax
+                ? null
+                : "stored wills: " + totalBytes + " bytes (expected: at most " + bytesMax
+                        + (isLarge ? " with a will of over " + SMALL_BYTES_MAX + " bytes" : "")
+                        + "; see mqtt.wills-size-max)";
     }
 
     /** Returns the will's user with its current permissions, not those at connect time. */
@@ -117,7 +154,7 @@ final class Wills {
     }
 
     private PublishContent authorize(LastWill will, Principal user) {
-        PublishContent content = PublishTopics.resolve(will.content, pubSub.nowMs());
+        PublishContent content = PublishTopics.resolve(will.content, will.clientId, connections);
         String topic = TopicName.of(content.topic()).topic();
         if (!user.mayPublish(topic, content.topic(), will.clientId)) {
             throw new PacketRejection(ReasonCode.NOT_AUTHORIZED, "the user may not send to the topic '" + topic + "'");
@@ -147,12 +184,13 @@ final class Wills {
 
     /**
      * Stores an admitted will, and then continues. A will that cannot be stored is kept in memory, so that a full
-     * server does not lock its devices out.
+     * server does not lock its devices out. Wills leave half of the memory that is reserved for stored state.
      */
     void arm(LastWill will, long sessionExpiryS, Runnable next) {
         will.sessionExpiryS = sessionExpiryS;
         byClientId.put(will.clientId, will);
         String text = will.text();
+        long bytes = storedBytes(will.clientId, text);
         long rowBytes = ROW_HEAP_BYTES
                 + (long) HEAP_BYTES_PER_STORED_BYTE * (ByteBufUtil.utf8Bytes(will.clientId) + text.length());
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
@@ -166,8 +204,14 @@ final class Wills {
             }
             next.run();
         };
-        if (reserved.tryAdd(rowBytes)) {
+        String tooLarge = sizeProblem(bytes, 0);
+        long sessionsBytes = pubSub.memory().budget().reservedBytes(MemoryUse.METADATA) / 2;
+        if (tooLarge != null) {
+            done.accept(tooLarge);
+        } else if (pubSub.memory().hasCapacity(MemoryUse.METADATA, rowBytes + sessionsBytes)) {
+            reserved.add(rowBytes);
             will.isStored = true;
+            setStoredBytes(will, bytes);
             write(will.clientId, text, done);
         } else {
             done.accept(pubSub.memory().reportRejection(MemoryUse.METADATA));
@@ -264,6 +308,7 @@ final class Wills {
     void discard(LastWill will) {
         byDueTime.remove(will);
         will.charge.resize(0);
+        setStoredBytes(will, 0);
         if (byClientId.remove(will.clientId, will) && will.isStored) {
             save(will.clientId);
         }

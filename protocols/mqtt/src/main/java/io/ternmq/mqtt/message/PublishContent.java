@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.message;
 
 import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.util.Base64;
@@ -22,6 +23,10 @@ public record PublishContent(
         String topic, byte[] payload, int qos, boolean isRetained, PublishProperties properties, long delayMs) {
     private static final int OBJECT_BYTES = 512;
     private static final int TEXT_LINES = 5;
+    private static final int OWN_PROPERTY_BYTES = 256;
+
+    /** A name is stored up to three times, with up to three bytes per character. */
+    private static final int STORED_BYTES_PER_CHAR = 9;
 
     /** Returns the same message for another topic and delay. */
     public PublishContent to(String newTopic, long newDelayMs) {
@@ -74,6 +79,43 @@ public record PublishContent(
                 Boolean.parseBoolean(lines[1]),
                 MqttRecordProperties.restore(stored),
                 0);
+    }
+
+    /** Returns the message with these {@linkplain #recordProperties record properties}, without its delay. */
+    public static PublishContent restore(Map<String, String> stored, byte[] payload) {
+        return new PublishContent(
+                stored.getOrDefault(MqttRecords.NAME_PROPERTY, ""),
+                payload,
+                (int) MqttRecordProperties.number(stored.get(MqttRecordProperties.QOS), 2),
+                stored.containsKey(MqttRecordProperties.RETAIN),
+                MqttRecordProperties.restore(stored),
+                0);
+    }
+
+    /** Returns the client id in these record properties; empty if there is none. */
+    public static String publisher(Map<String, String> stored) {
+        return stored.getOrDefault(MqttRecordProperties.CLIENT, "");
+    }
+
+    /** Returns whether the message is to be retained when its delay ends. */
+    public boolean isRetainedLater() {
+        return isRetained && delayMs > 0;
+    }
+
+    /** Returns a cheap upper bound of {@link #storedPropertyBytes}. */
+    public long storedPropertyBytesMax(String clientId) {
+        return OWN_PROPERTY_BYTES
+                + STORED_BYTES_PER_CHAR * (properties.heapBytes() + topic.length() + clientId.length());
+    }
+
+    /** Returns the size of the record properties, including the names that a retained copy adds. */
+    public long storedPropertyBytes(TopicName target, String clientId) {
+        Map<String, String> stored = recordProperties(target, clientId);
+        if (isRetained) {
+            stored.put(MqttRecords.NAME_PROPERTY, topic);
+            stored.put(PropertyNames.KEYS, topic);
+        }
+        return MessageProperties.format(stored).length;
     }
 
     /**

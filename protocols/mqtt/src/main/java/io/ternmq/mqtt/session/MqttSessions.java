@@ -19,10 +19,10 @@ import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +57,7 @@ public final class MqttSessions {
     private final SessionLimits limits;
     private final MqttSessionStore rows;
     private final SessionContext context;
-    private final Map<String, MqttSession> sessions = new HashMap<>();
+    private final NavigableMap<String, MqttSession> sessions = new TreeMap<>();
     private final Subscriptions subscriptions;
     private final LogTailers<ApplicationMessage> tailers;
     private final RetainedMessages retained;
@@ -549,8 +549,8 @@ public final class MqttSessions {
     }
 
     /** Returns a live view of the sessions on the heap, which must not be modified. */
-    Collection<MqttSession> residents() {
-        return sessions.values();
+    NavigableMap<String, MqttSession> residents() {
+        return sessions;
     }
 
     ParkedSessions parked() {

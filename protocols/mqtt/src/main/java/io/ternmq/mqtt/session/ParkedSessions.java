@@ -3,6 +3,7 @@ package io.ternmq.mqtt.session;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.FilterSketch;
+import io.ternmq.mqtt.topic.FilterTree;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.LogTailers;
 import io.ternmq.node.pubsub.LoggingCallback;
@@ -14,7 +15,6 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +45,6 @@ final class ParkedSessions {
     /** The least time between two searches for expired sessions, for each thousand pages. */
     private static final long SCAN_INTERVAL_MS = 60_000;
 
-    /** Bounds the memory of one resumption, however high {@link SessionLimits#messagesMax} is. */
-    private static final int POSITIONS_MAX = 1_000_000;
-
-    /** Covers references that were decided before the parking and committed after it. */
-    private static final long TIME_MARGIN_MS = 60_000;
-
     private final SessionContext context;
     private final StateStore state;
     private final LogTailers<?> tailers;
@@ -66,6 +59,8 @@ final class ParkedSessions {
 
     /** The references that are routed, but not known to be stored. */
     private final Set<ParkedReference> pending = new LinkedHashSet<>();
+
+    private final FilterTree<SessionResumption> resuming = new FilterTree<>();
 
     private volatile FilterSketch sketch = new FilterSketch();
 
@@ -211,47 +206,24 @@ final class ParkedSessions {
         return keys.length > KEYS_MAX || isIncomplete ? new long[] {ParkedReference.ANY_KEY} : keys;
     }
 
-    /** Returns the first positions of a session's newest references, in ascending order. */
-    long[] references(ParkedSession session, long fromPosition) {
-        int countMax = (int) Math.min(POSITIONS_MAX, context.limits().messagesMax());
-        long fromMs = session.parkedMs() - TIME_MARGIN_MS;
-        long[] own = {};
-        for (String filter : session.queueingFilters()) {
-            long[] all = merge(
-                    own,
-                    state.reads()
-                            .positions(
-                                    ParkedReference.TOPIC, FilterSketch.key(filter), fromMs, fromPosition, countMax));
-            own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
-        }
-        // These may all be for other sessions, so they must not displace the session's own.
-        return merge(
-                own,
-                state.reads()
-                        .positions(
-                                ParkedReference.TOPIC, ParkedReference.ANY_KEY, fromMs, fromPosition, POSITIONS_MAX));
+    /** Called when the router begins to store a reference. */
+    void onRouted(ParkedReference reference) {
+        pending.add(reference);
+        resuming.match(reference.name(), resumption -> resumption.onRouted(reference));
     }
 
-    private static long[] merge(long[] sorted, LongArrayList more) {
-        long[] added = more.toLongArray();
-        if (added.length == 0) {
-            return sorted;
-        }
-        long[] all = Arrays.copyOf(sorted, sorted.length + added.length);
-        System.arraycopy(added, 0, all, sorted.length, added.length);
-        Arrays.sort(all);
-        int count = 0;
-        for (long position : all) {
-            if (count == 0 || position != all[count - 1]) {
-                all[count++] = position;
-            }
-        }
-        return Arrays.copyOf(all, count);
+    void onStored(ParkedReference reference) {
+        pending.remove(reference);
     }
 
-    /** Returns a live view, which the router maintains. */
+    /** Returns a live view, which must not be modified. */
     Set<ParkedReference> pending() {
         return pending;
+    }
+
+    /** Returns the resumptions by their sessions' filters, which they add and remove themselves. */
+    FilterTree<SessionResumption> resuming() {
+        return resuming;
     }
 
     /** Stores the batch together with the end of the parked session. */

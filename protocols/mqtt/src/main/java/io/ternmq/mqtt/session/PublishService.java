@@ -33,18 +33,25 @@ public final class PublishService {
     private final MqttSessions mqttSessions;
     private final RateLimitedLog warnings;
     private final Predicate<String> needsOwnTopic;
+    private final DelayedRetained delayed;
 
     public PublishService(PubSub pubSub, MqttSessions mqttSessions) {
         this.pubSub = pubSub;
         this.mqttSessions = mqttSessions;
         this.needsOwnTopic = mqttSessions.subscriptions()::hasSharedOn;
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
+        this.delayed = new DelayedRetained(mqttSessions.context(), this);
+    }
+
+    /** Call once per second. */
+    public void sweep() {
+        delayed.sweep();
     }
 
     /**
      * Who publishes.
      *
-     * @param session null for a will, which may outlive its session and whose rejection cannot be reported
+     * @param session null for a will or a message that was delayed, which may outlive its session and whose rejection cannot be reported
      */
     public record Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
         boolean isWill() {
@@ -75,6 +82,12 @@ public final class PublishService {
     private void store(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
         RejectedException error = packetId == 0 || mqttSession == null ? null : checkPacketIdMemory(mqttSession);
+        if (error == null && content.isRetainedLater()) {
+            String topic = place(content.topic()).topic();
+            delayed.admit(
+                    from, content, topic, callback.after(ready -> store(from, content, packetId, false, callback)));
+            return;
+        }
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
             error = mqttSessions.reserveRetained(content.topic(), reserved);
@@ -134,7 +147,7 @@ public final class PublishService {
     }
 
     private Publication publication(Sender from, PublishContent content, boolean retains, @Nullable String receipt) {
-        TopicName target = place(content.topic());
+        TopicName target = content.isRetainedLater() ? DelayedRetained.TARGET : place(content.topic());
         return new Publication(
                 content.topic(),
                 target.topic(),

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.node.pubsub.StateStore;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 
@@ -12,11 +13,13 @@ final class ResidentLimit {
     private static final long FIRST_BYTES_MAX = 48L * 1024 * 1024;
 
     private final MemoryAccount account;
+    private final StateStore state;
     private final boolean isFixed;
     private final long bytesMax;
 
     ResidentLimit(SessionContext context) {
         this.account = context.account();
+        this.state = context.pubSub().state();
         this.isFixed = context.limits().residentBytesMax() != SessionLimits.BY_BUDGET;
         this.bytesMax = isFixed ? context.limits().residentBytesMax() : Math.min(FIRST_BYTES_MAX, reservedBytes()) / 2;
     }
@@ -26,11 +29,11 @@ final class ResidentLimit {
     }
 
     boolean isExceeded(long bytes, boolean hasPages) {
-        return bytes > bytesMax
-                && (hasPages
-                        || isFixed
-                        || bytes > FIRST_BYTES_MAX
-                        || account.availableBytes(MemoryUse.METADATA) < reservedBytes());
+        return bytes > bytesMax && (hasPages || (isNeeded(bytes) && state.mayBeginPaging()));
+    }
+
+    private boolean isNeeded(long bytes) {
+        return isFixed || bytes > FIRST_BYTES_MAX || account.availableBytes(MemoryUse.METADATA) < reservedBytes();
     }
 
     /** Returns the size down to which entries are moved, so that they move in groups. */

@@ -45,16 +45,20 @@ public final class SessionAdministration {
         this.pubSub = sessions.context().pubSub();
     }
 
-    public Page<MqttAdmin.MqttSessionView> sessions(MqttAdmin.SessionQuery query, Page.Request page) {
-        return listing.sessions(
-                        query.prefix(),
-                        session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
-                                && (query.connected() == null || query.connected() == (session.connection() != null)),
-                        page)
-                .map(this::view);
+    public void sessions(
+            MqttAdmin.SessionQuery query, Page.Request page, Callback<Page<MqttAdmin.MqttSessionView>> callback) {
+        Page<MqttSession> found = listing.sessions(
+                query.prefix(),
+                session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
+                        && (query.connected() == null || query.connected() == (session.connection() != null)),
+                page);
+        listing.countParked(
+                found.items().stream().map(MqttSession::clientId).toList(),
+                callback.after(counts -> callback.onSuccess(
+                        found.map(session -> view(session, counts.getOrDefault(session.clientId(), 0))))));
     }
 
-    private MqttAdmin.MqttSessionView view(MqttSession session) {
+    private MqttAdmin.MqttSessionView view(MqttSession session, int parkedCount) {
         SessionConnection connection = session.connection();
         SessionQueue queue = session.queue();
         return new MqttAdmin.MqttSessionView(
@@ -68,8 +72,7 @@ public final class SessionAdministration {
                 queue == null
                         ? 0
                         : Math.min(
-                                sessions.context().limits().messagesMax(),
-                                queue.unacknowledgedCount() + listing.parkedCount(session.clientId())));
+                                sessions.context().limits().messagesMax(), queue.unacknowledgedCount() + parkedCount));
     }
 
     private MqttSession require(String clientId) {

@@ -6,6 +6,7 @@ package io.ternmq.mqtt.session;
  * @param expirySMax the maximum Session Expiry Interval in seconds, also used for MQTT 3.1.1 clients
  * @param messagesMax the maximum messages queued for an offline client; the oldest are dropped beyond it
  * @param subscriptionsMax the maximum filters per session
+ * @param filterCharsMax the characters in all filters of a session, which must fit into one shard command
  * @param sessionsMax the maximum number of persistent sessions
  * @param retainedMax the maximum number of retained messages
  * @param memoryBytesMax the capacity of the delivery cache; the memory budget may lower it
@@ -16,6 +17,7 @@ public record SessionLimits(
         long expirySMax,
         long messagesMax,
         int subscriptionsMax,
+        int filterCharsMax,
         int sessionsMax,
         int retainedMax,
         long memoryBytesMax,
@@ -25,5 +27,5 @@ public record SessionLimits(
     private static final long MIB = 1024 * 1024;
 
     public static final SessionLimits DEFAULT =
-            new SessionLimits(7 * 86_400L, 100_000, 10_000, 1_000_000, 5_000_000, 8 * MIB, BY_BUDGET);
+            new SessionLimits(7 * 86_400L, 100_000, 10_000, 1 << 20, 1_000_000, 5_000_000, 8 * MIB, BY_BUDGET);
 }

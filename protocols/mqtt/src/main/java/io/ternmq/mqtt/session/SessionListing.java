@@ -1,8 +1,11 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.admin.Page;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.pubsub.LocalReads;
 import io.ternmq.node.pubsub.PagedMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class SessionListing {
     /** Limits how long one request keeps the event loop busy. */
     private static final int SLICES_MAX = 64;
+
+    private static final int RESIDENTS_PER_SLICE = 256;
 
     private final MqttSessions sessions;
 
@@ -47,29 +52,65 @@ final class SessionListing {
         return copy;
     }
 
-    /** Returns how many messages have arrived for a parked session since it was parked; 0 for other clients. */
-    long parkedCount(String clientId) {
-        ParkedSession parked =
-                sessions.resident(clientId) == null ? sessions.parked().get(clientId) : null;
-        return parked == null ? 0 : sessions.parked().references(parked, parked.position()).length;
+    /** The result says for each of the clients that is parked how many messages have arrived since then. */
+    void countParked(List<String> clientIds, Callback<Map<String, Integer>> callback) {
+        Map<String, ParkedSession> parked = new HashMap<>();
+        for (String clientId : clientIds) {
+            ParkedSession session =
+                    sessions.resident(clientId) == null ? sessions.parked().get(clientId) : null;
+            if (session != null) {
+                parked.put(clientId, session);
+            }
+        }
+        if (parked.isEmpty()) {
+            callback.onSuccess(Map.of());
+        } else {
+            sessions.context().pubSub().state().offload(reads -> count(reads, parked), callback);
+        }
+    }
+
+    /** Runs on a reader thread. */
+    private Map<String, Integer> count(LocalReads reads, Map<String, ParkedSession> parked) {
+        ParkedLookup lookup = new ParkedLookup(
+                reads,
+                sessions.context().limits(),
+                parked.values().stream()
+                        .mapToLong(ParkedSession::parkedMs)
+                        .min()
+                        .orElseThrow(),
+                parked.values().stream()
+                        .mapToLong(ParkedSession::position)
+                        .min()
+                        .orElseThrow());
+        Map<String, Integer> counts = new HashMap<>();
+        parked.forEach((id, session) -> counts.put(id, lookup.positions(session, session.position()).length));
+        return counts;
     }
 
     /** Returns the next wanted sessions in the order of their client ids. The page may be short without being the last. */
     Page<MqttSession> sessions(String prefix, Predicate<MqttSession> isWanted, Page.Request request) {
+        List<MqttSession> found = new ArrayList<>();
+        String last = scan(this::from, prefix, request, (id, session) -> isWanted.test(session) && found.add(session));
+        return new Page<>(found, last);
+    }
+
+    /** Returns the sessions from the client id on, as far as one page of parked sessions reaches. */
+    private PagedMap.Slice<MqttSession> from(String clientId) {
+        PagedMap.Slice<ParkedSession> parked = sessions.parked().from(clientId);
         NavigableMap<String, MqttSession> found = new TreeMap<>();
-        String last = scan(sessions.parked()::from, prefix, request, (clientId, parked) -> {
-            MqttSession copy = copy(clientId, parked);
-            return isWanted.test(copy) && found.put(clientId, copy) == null;
-        });
-        List<MqttSession> residents = sessions.residents().stream()
-                .filter(each -> each.clientId().startsWith(prefix)
-                        && (last == null || each.clientId().compareTo(last) <= 0)
-                        && isWanted.test(each))
-                .toList();
-        Page<MqttSession> first = Page.byName(residents, MqttSession::clientId, request);
-        first.items().forEach(each -> found.put(each.clientId(), each));
-        Page<MqttSession> page = Page.byName(found.values(), MqttSession::clientId, request);
-        return new Page<>(page.items(), page.next() != null ? page.next() : first.next() != null ? first.next() : last);
+        String next = parked.next();
+        for (MqttSession resident : sessions.residents().tailMap(clientId).values()) {
+            if (next != null && resident.clientId().compareTo(next) >= 0) {
+                break;
+            } else if (found.size() == RESIDENTS_PER_SLICE) {
+                next = resident.clientId();
+                break;
+            }
+            found.put(resident.clientId(), resident);
+        }
+        (next == null ? parked.entries() : parked.entries().headMap(next))
+                .forEach((id, session) -> found.computeIfAbsent(id, absent -> copy(id, session)));
+        return new PagedMap.Slice<>(found, next);
     }
 
     /** Returns the next wanted topics with a retained message. The page may be short without being the last. */

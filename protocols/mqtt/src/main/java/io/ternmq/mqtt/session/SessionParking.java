@@ -8,6 +8,7 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class SessionParking {
     /** The free memory needed to resume parked sessions concurrently. */
     private static final long RESUMPTION_BYTES = 2L * 1024 * 1024;
 
+    /** The resumptions whose first read is running, and whose memory is not known yet. */
+    private static final int UNCHARGED_COUNT_MAX = 4;
+
     private static final long WAIT_MS = 5;
 
     private final SessionContext context;
@@ -49,7 +54,11 @@ final class SessionParking {
     /** The offline sessions on the heap, with their sizes. */
     private final NavigableMap<String, Long> offline = new TreeMap<>();
 
+    /** The resumptions that have not started. */
+    private final Queue<SessionResumption> resumptions = new ArrayDeque<>();
+
     private long offlineBytes;
+    private int unchargedCount;
     private int resumptionCount;
     private String from = "";
 
@@ -215,10 +224,7 @@ final class SessionParking {
             callback.onRejected(rejection);
             return;
         }
-        if (parked.isBusy(clientId)
-                || (resumes
-                        && !context.account().hasCapacity(MemoryUse.DELIVERIES, RESUMPTION_BYTES)
-                        && resumptionCount > 0)) {
+        if (parked.isBusy(clientId)) {
             context.pubSub().later(WAIT_MS, () -> unpark(clientId, isKept, callback));
         } else if (stored == null) {
             callback.onSuccess(true);
@@ -248,18 +254,34 @@ final class SessionParking {
                         .toList()))) {
             callback.onRejected(RejectedException.overBudget(context.account(), MemoryUse.METADATA));
         } else {
+            parked.setBusy(clientId, true);
+            Runnable release = () -> {
+                resumptionCount--;
+                reserved.resize(0);
+                startLater();
+            };
+            resumptions.add(
+                    new SessionResumption(sessions, clientId, stored, new ReservationCallback<>(release, callback)));
+            startResumptions();
+        }
+    }
+
+    private void startResumptions() {
+        while (!resumptions.isEmpty()
+                && unchargedCount < UNCHARGED_COUNT_MAX
+                && (resumptionCount == 0 || context.account().hasCapacity(MemoryUse.DELIVERIES, RESUMPTION_BYTES))) {
             resumptionCount++;
-            new SessionResumption(
-                            sessions,
-                            clientId,
-                            stored,
-                            new ReservationCallback<>(
-                                    () -> {
-                                        resumptionCount--;
-                                        reserved.resize(0);
-                                    },
-                                    callback))
-                    .start();
+            unchargedCount++;
+            resumptions.remove().start(() -> {
+                unchargedCount--;
+                startLater();
+            });
+        }
+    }
+
+    private void startLater() {
+        if (!resumptions.isEmpty()) {
+            context.pubSub().later(0, this::startResumptions);
         }
     }
 }

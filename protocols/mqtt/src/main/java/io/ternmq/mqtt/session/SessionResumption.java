@@ -3,25 +3,32 @@ package io.ternmq.mqtt.session;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.topic.FilterTree;
 import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.LocalReads;
 import io.ternmq.node.pubsub.StateStore;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
-import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a parked session back to the heap: creates its queue, and copies its {@link ParkedReference}s into it, in several
  * batches if there are many. The session stays parked until the last batch is committed.
  *
- * <p>The last lookup, the last batch and the registration of the subscriptions happen in one turn of the event loop. Each
- * message is therefore either found, or still pending in the router, or routed to the new queue. Event loop only.
+ * <p>Reader threads find and read the references, in rounds that each end at a log position. Meanwhile the event loop
+ * collects those that were pending in the router when the round began, or are routed later. They complete the last
+ * batch, in the turn in which the subscriptions are registered, so no message falls in between. If they are too many,
+ * another round finds them in the log. Event loop only.
  */
 final class SessionResumption implements Callback<Boolean> {
     private static final int BATCH_COUNT = 1_024;
+    private static final int RECENT_COUNT_MAX = 4_096;
+    private static final int RECENT_COUNT_MAX_WHILE_FULL = 32;
     private static final int REFERENCE_HEAP_BYTES = 512;
 
     private final SessionContext context;
@@ -35,11 +42,18 @@ final class SessionResumption implements Callback<Boolean> {
     private final Callback<Boolean> callback;
     private final FilterTree<MqttSessionStore.Options> filters = new FilterTree<>();
 
-    /** The positions still to copy, from {@link #next} on. */
+    /** The deliveries that this round may not find, by location. */
+    private final Map<Long, MqttDelivery> recent = new LinkedHashMap<>();
+
+    private final Charge recentCharge;
+    private boolean isRecentComplete;
+
+    /** This round's positions; those from {@link #next} on are still to be copied. */
     private long[] positions = {};
 
     private int next;
     private long fromPosition;
+    private @Nullable Runnable onFirstRead;
     private long queuedCount;
     private @Nullable MqttSession registered;
 
@@ -52,53 +66,112 @@ final class SessionResumption implements Callback<Boolean> {
         this.session = session;
 
         this.working = context.account().newCharge(MemoryUse.DELIVERIES);
+        this.recentCharge = context.account().newCharge(MemoryUse.DELIVERIES);
         this.callback = callback;
         this.fromPosition = session.position();
-        session.row().subscriptions().forEach(options -> filters.add(TopicFilter.of(options.filter()), options));
     }
 
-    void start() {
-        parked.setBusy(clientId, true);
+    /** @param charged runs once the first read, whose memory is unknown until then, has ended */
+    void start(Runnable charged) {
+        onFirstRead = charged;
+        session.row().subscriptions().forEach(options -> filters.add(TopicFilter.of(options.filter()), options));
+        session.queueingFilters().forEach(filter -> parked.resuming().add(TopicFilter.of(filter), this));
         AtomicBatch cleanup = state.newBatch();
         parked.deleteQueue(session, cleanup);
         state.store(cleanup, after(stored -> {
             AtomicBatch batch = state.newBatch();
             batch.createQueue(session.row().queue());
             session.entries().forEach(entry -> enqueue(Base64.getDecoder().decode(entry), batch));
-            copy(batch);
+            beginRound(batch);
         }));
     }
 
-    private void copy(AtomicBatch batch) {
-        boolean isFresh = next == positions.length;
-        if (isFresh) {
-            positions = parked.references(session, fromPosition);
-            next = 0;
-        }
-        LongHashSet locations = new LongHashSet();
-        for (int end = Math.min(positions.length, next + BATCH_COUNT); next < end; next++) {
-            byte[] bytes = state.reads().bodyAt(ParkedReference.TOPIC, positions[next]);
+    /** The deliveries for the next positions of a round, by location. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Portion(long[] positions, int end, Map<Long, MqttDelivery> deliveries) {}
+
+    private void beginRound(AtomicBatch batch) {
+        isRecentComplete = true;
+        parked.pending().forEach(this::onRouted);
+        long from = fromPosition;
+        long to = state.reads().endPosition();
+        fromPosition = to;
+        state.offload(
+                reads -> {
+                    long[] found = new ParkedLookup(reads, context.limits(), session.parkedMs(), from)
+                            .positions(session, from);
+                    int end = Arrays.binarySearch(found, to);
+                    return read(reads, Arrays.copyOf(found, end < 0 ? -end - 1 : end), 0);
+                },
+                after(portion -> copy(portion, batch)));
+    }
+
+    /** Runs on a reader thread. */
+    private Portion read(LocalReads reads, long[] all, int begin) {
+        Map<Long, MqttDelivery> deliveries = new LinkedHashMap<>();
+        int end = Math.min(all.length, begin + BATCH_COUNT);
+        for (int i = begin; i < end; i++) {
+            byte[] bytes = reads.bodyAt(ParkedReference.TOPIC, all[i]);
             if (bytes != null) {
-                offer(ParkedReference.decode(bytes), locations, batch);
+                offer(ParkedReference.decode(bytes), deliveries);
             }
-            fromPosition = positions[next] + 1;
         }
-        boolean isLast = isFresh && next == positions.length;
-        if (isLast) {
-            parked.pending().forEach(reference -> offer(reference, locations, batch));
-        }
+        return new Portion(all, end, deliveries);
+    }
+
+    private void copy(Portion portion, AtomicBatch batch) {
+        positions = portion.positions;
+        next = portion.end;
+        portion.deliveries.forEach((location, delivery) -> {
+            recent.remove(location);
+            enqueue(delivery.encode(), batch);
+        });
         working.resize((long) Long.BYTES * positions.length
                 + (long) REFERENCE_HEAP_BYTES
-                        * (locations.size() + session.entries().size()));
-        if (isLast) {
+                        * (portion.deliveries.size() + session.entries().size()));
+        reportFirstRead();
+        if (next == positions.length && isRecentComplete) {
             finish(batch);
-        } else {
-            batch.createQueue(session.row().queue()); // An empty batch would not wait for the pending references.
-            state.store(batch, after(stored -> copy(state.newBatch())));
+            return;
+        }
+        batch.createQueue(session.row().queue()); // An empty batch would not wait for the pending references.
+        state.store(batch, after(stored -> {
+            long[] all = positions;
+            int begin = next;
+            if (begin == all.length) {
+                beginRound(state.newBatch());
+            } else {
+                state.offload(reads -> read(reads, all, begin), after(more -> copy(more, state.newBatch())));
+            }
+        }));
+    }
+
+    private void reportFirstRead() {
+        Runnable charged = onFirstRead;
+        onFirstRead = null;
+        if (charged != null) {
+            charged.run();
         }
     }
 
-    private void offer(ParkedReference reference, LongHashSet locations, AtomicBatch batch) {
+    /** Receives references that are not known to be stored, possibly more than once. */
+    void onRouted(ParkedReference reference) {
+        if (!isRecentComplete) {
+            return;
+        }
+        offer(reference, recent);
+        recentCharge.resize((long) REFERENCE_HEAP_BYTES * recent.size());
+        if (recent.size() > RECENT_COUNT_MAX
+                || (recent.size() > RECENT_COUNT_MAX_WHILE_FULL
+                        && !context.account().hasCapacity(MemoryUse.DELIVERIES, REFERENCE_HEAP_BYTES))) {
+            isRecentComplete = false;
+            recent.clear();
+            recentCharge.resize(0);
+        }
+    }
+
+    /** Thread-safe, because the filters do not change. */
+    private void offer(ParkedReference reference, Map<Long, MqttDelivery> deliveries) {
         SubscriptionMatch match = new SubscriptionMatch();
         filters.match(reference.name(), options -> {
             if (!options.isNoLocal() || !reference.publisher().equals(clientId)) {
@@ -107,8 +180,8 @@ final class SessionResumption implements Callback<Boolean> {
         });
         MqttDelivery delivery =
                 match.delivery(reference.location(), reference.topicId(), reference.qos(), reference.isRetained());
-        if (delivery.qos() > 0 && locations.add(reference.location())) {
-            enqueue(delivery.encode(), batch);
+        if (delivery.qos() > 0) {
+            deliveries.putIfAbsent(reference.location(), delivery);
         }
     }
 
@@ -118,6 +191,8 @@ final class SessionResumption implements Callback<Boolean> {
     }
 
     private void finish(AtomicBatch batch) {
+        isRecentComplete = false;
+        recent.values().forEach(delivery -> enqueue(delivery.encode(), batch));
         context.store().putSession(batch, clientId, session.row(), Integer.MAX_VALUE);
         context.store().putFlight(batch, clientId, session.flight(), session.expiresMs());
         registered =
@@ -128,8 +203,10 @@ final class SessionResumption implements Callback<Boolean> {
 
     private void end(boolean isResumed) {
         parked.setBusy(clientId, false);
-
+        session.queueingFilters().forEach(filter -> parked.resuming().remove(TopicFilter.of(filter), this));
         working.resize(0);
+        recentCharge.resize(0);
+        reportFirstRead();
         if (registered != null) {
             registered.endRequest();
             if (!isResumed) {

@@ -103,7 +103,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                 if (keys.length > 0) {
                     ParkedReference reference = ParkedReference.of(message, topicId);
                     forParked.add(new KeyedReference(reference, keys));
-                    parkedSessions.pending().add(reference);
+                    parkedSessions.onRouted(reference);
                     newReferenceBytes += REFERENCE_HEAP_BYTES
                             + 3L
                                     * (reference.name().length()
@@ -219,7 +219,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         pubSub.state().store(atomicBatch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch committed) {
-                forParked.forEach(keyed -> parked.get().pending().remove(keyed.reference));
+                forParked.forEach(keyed -> parked.get().onStored(keyed.reference));
                 Set<MqttSession> touched = new LinkedHashSet<>();
                 for (int i = 0; i < references.size(); i++) {
                     QueuedReference reference = references.get(i);

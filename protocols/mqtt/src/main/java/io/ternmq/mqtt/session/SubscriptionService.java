@@ -29,9 +29,6 @@ public final class SubscriptionService {
     private static final long TAIL_WAIT_MS = 2;
     private static final int TAIL_WAITS_MAX = 250;
 
-    /** All filters of a persistent session must fit into one shard command. */
-    private static final int FILTER_CHARS_PER_SESSION_MAX = 1024 * 1024;
-
     private static final int REFERENCES_PER_BATCH = 512;
     private static final int REFERENCE_HEAP_BYTES = 512;
 
@@ -186,11 +183,11 @@ public final class SubscriptionService {
                 throw context.limitReached(
                         "subscriptions of one client", context.limits().subscriptionsMax(), "mqtt.subscriptions-max");
             }
-            if (filterChars + filter.length() > FILTER_CHARS_PER_SESSION_MAX) {
+            if (filterChars + filter.length() > context.limits().filterCharsMax()) {
                 throw context.limitReached(
                         "characters in the filters of one client",
-                        FILTER_CHARS_PER_SESSION_MAX,
-                        "whatever mqtt.subscriptions-max is");
+                        context.limits().filterCharsMax(),
+                        "mqtt.filters-length-max");
             }
             long storedBytes = (mqttSession.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);

@@ -39,7 +39,7 @@ final class MqttGrowth {
             new Dimension("MQTT subscriptions", QUOTA, server -> subscriptions(server, NONE, "commands/")),
             new Dimension(
                     "MQTT wills",
-                    QUOTA,
+                    QUOTA + "|0x97 .*mqtt.wills-size-max",
                     server -> repeat(i -> server.mqtt()
                             .connect(0x04, NONE, "will" + i, 0, "probe/will", "x".repeat(60_000))
                             .read()

@@ -64,7 +64,6 @@ enum Contract {
             new Difference(RETRIES, MQTT, "attempts [0, 0, 0]"),
             new Difference(DEAD_LETTER, REMOTING, "after 4 attempts, and can be redriven"),
             new Difference(DEAD_LETTER, MQTT, "never"),
-            new Difference(SEND_DELAYED, MQTT, UNSUPPORTED),
             new Difference(SQL_FILTER, MQTT, UNSUPPORTED),
             new Difference(INVALID_SQL_FILTER, MQTT, UNSUPPORTED),
             new Difference(EMPTY_BODY, REMOTING, rejected("13")),

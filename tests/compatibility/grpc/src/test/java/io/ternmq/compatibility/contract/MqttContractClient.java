@@ -43,9 +43,8 @@ final class MqttContractClient implements ProtocolClient {
 
     @Override
     public void send(Outgoing outgoing) throws Exception {
-        if (outgoing.delay() != null) {
-            throw new UnsupportedOperationException();
-        }
+        String delayed =
+                outgoing.delay() == null ? "" : "$delayed/" + outgoing.delay().toSeconds() + "/";
         MqttProperties properties = new MqttProperties();
         if (outgoing.region() != null) {
             properties.setUserProperties(List.of(new UserProperty("region", outgoing.region())));
@@ -55,7 +54,7 @@ final class MqttContractClient implements ProtocolClient {
                 .findFirst()
                 .map(level -> outgoing.topic() + "/" + level)
                 .orElse(outgoing.topic());
-        await(publisher().publish(topic, new MqttMessage(outgoing.body(), 1, false, properties)));
+        await(publisher().publish(delayed + topic, new MqttMessage(outgoing.body(), 1, false, properties)));
     }
 
     private synchronized MqttAsyncClient publisher() throws MqttException {

@@ -1,0 +1,34 @@
+package io.ternmq.cluster.leader;
+
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.NodeStatus;
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the replicas that may run a version from before {@link NodeStatus.Phase}. */
+public final class OlderReplicas {
+    private OlderReplicas() {}
+
+    /** Asks a replica, and throws if it does not respond. */
+    @FunctionalInterface
+    public interface StatusSource {
+        NodeStatus status(RaftPeerId replica) throws IOException;
+    }
+
+    /** Describes the first replica that runs an older version or does not respond; null if there is none. */
+    public static @Nullable String find(List<RaftPeer> replicas, StatusSource source) {
+        for (RaftPeer replica : replicas) {
+            try {
+                if (source.status(replica.getId()).phase() == NodeStatus.Phase.OLDER_VERSION) {
+                    return NodeMembership.address(replica) + " runs an earlier version";
+                }
+            } catch (IOException unreachable) {
+                return NodeMembership.address(replica) + " does not respond";
+            }
+        }
+        return null;
+    }
+}

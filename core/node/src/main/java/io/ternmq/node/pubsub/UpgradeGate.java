@@ -1,0 +1,65 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.RejectedException;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds back the first {@linkplain PagedMap page} until all nodes can read it. An earlier version that became the leader
+ * would not find the sessions and retained messages in pages. Event loop only.
+ */
+final class UpgradeGate implements Callback<String> {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeGate.class);
+    private static final long RETRY_MS = 15_000;
+
+    private final PubSubContext context;
+    private final StateStore state;
+    private final RateLimitedLog warnings;
+    private boolean isOpen;
+    private long nextCheckMs;
+
+    UpgradeGate(PubSubContext context, StateStore state) {
+        this.context = context;
+        this.state = state;
+        this.warnings = new RateLimitedLog(LOG, context::nowMs);
+        this.isOpen = !context.shard().node().provides(UpgradeCheck.class);
+    }
+
+    /** Returns whether pages may be written. If not, asks the nodes in the background. */
+    boolean isOpen() {
+        if (!isOpen && context.nowMs() >= nextCheckMs) {
+            nextCheckMs = Long.MAX_VALUE;
+            state.offload(
+                    reads -> Objects.requireNonNullElse(
+                            context.shard().service(UpgradeCheck.class).problem(), ""),
+                    this);
+        }
+        return isOpen;
+    }
+
+    /** @param problem empty if there is none */
+    @Override
+    public void onSuccess(String problem) {
+        isOpen = problem.isEmpty();
+        nextCheckMs = context.nowMs() + RETRY_MS;
+        if (!isOpen) {
+            warnings.warn(
+                    "upgrade",
+                    "MQTT's offline sessions and retained messages stay on the heap until all nodes are up and upgraded: "
+                            + problem);
+        }
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        onUnknown(rejection.detail());
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        onSuccess("the check failed: " + detail);
+    }
+}

@@ -1,0 +1,230 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.message.PublishContent;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.LocalReads;
+import io.ternmq.node.pubsub.LoggingCallback;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.StateStore;
+import io.ternmq.node.pubsub.TopicDirectory;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Publishes delayed messages with the RETAIN flag, which replace their topic's retained message only when they are due.
+ * The shard's timers cannot do that, so they deliver such a message to {@link MqttRecords#DELAYED_TOPIC}, and this class
+ * publishes it from there. The row {@code delayed} holds that topic's id and the next offset. It is stored after the
+ * messages, so a crash in between publishes them twice. Event loop only.
+ */
+final class DelayedRetained {
+    private static final String TOPIC = MqttRecords.DELAYED_TOPIC;
+    static final TopicName TARGET = new TopicName(TOPIC, null);
+
+    private static final String ROW = "delayed";
+    private static final int BATCH_COUNT_MAX = 256;
+    private static final long BATCH_BYTES_MAX = 1024 * 1024;
+
+    private final SessionContext context;
+    private final PubSub pubSub;
+    private final StateStore state;
+    private final PublishService publishing;
+    private final Charge charge;
+
+    /** The messages before {@link #readOffset} that are not published yet, by MQTT topic name. */
+    private final Map<String, DueMessage> due = new LinkedHashMap<>();
+
+    private int topicId = TopicDirectory.NO_ID;
+    private long publishedOffset;
+    private long readOffset;
+    private int runningCount;
+
+    private record DueMessage(PublishService.Sender sender, PublishContent content) {}
+
+    /** Consecutive messages with distinct names, which can be published and retried in any order. */
+    private record DueBatch(Map<String, DueMessage> messages, long endOffset, long heapBytes) {}
+
+    DelayedRetained(SessionContext context, PublishService publishing) {
+        this.context = context;
+        this.pubSub = context.pubSub();
+        this.state = pubSub.state();
+        this.publishing = publishing;
+        this.charge = context.account().newCharge(MemoryUse.REQUESTS);
+        String stored = state.get(ROW);
+        if (stored != null) {
+            int blank = stored.indexOf(' ');
+            topicId = Integer.parseInt(stored.substring(0, blank));
+            publishedOffset = Long.parseLong(stored.substring(blank + 1));
+            readOffset = publishedOffset;
+        }
+    }
+
+    /**
+     * Checks that the message could be published now, and completes once it can be sent to {@link #TARGET}. The row
+     * makes the next start look for due messages even if no client connects.
+     *
+     * @param topic the broker topic of its name
+     */
+    void admit(PublishService.Sender from, PublishContent content, String topic, Callback<AtomicBatch> callback) {
+        try {
+            from.user().requirePublish(TopicName.of(content.topic()).topic(), content.topic(), from.clientId());
+        } catch (RejectedException denied) {
+            callback.onRejected(denied);
+            return;
+        }
+        pubSub.publisher().requireWritable(topic, callback.after(writable -> {
+            AtomicBatch batch = progress();
+            batch.createQueue(TOPIC);
+            state.store(batch, callback);
+        }));
+    }
+
+    private AtomicBatch progress() {
+        AtomicBatch batch = state.newBatch();
+        batch.put(ROW, topicId + " " + publishedOffset);
+        return batch;
+    }
+
+    /** Publishes the due messages, and retries what has failed. */
+    void sweep() {
+        int currentId = pubSub.topics().id(TOPIC);
+        if (runningCount > 0 || currentId == TopicDirectory.NO_ID) {
+            return;
+        }
+        if (!due.isEmpty()) {
+            publish();
+            return;
+        }
+        if (currentId != topicId) {
+            topicId = currentId;
+            publishedOffset = 0;
+            readOffset = 0;
+        }
+        try {
+            long end = state.endOffset(TOPIC);
+            if (readOffset < end) {
+                read(end);
+            }
+        } catch (RejectedException unreadable) {
+            onUnreadable(unreadable.detail());
+        }
+    }
+
+    private void read(long end) {
+        long begin = readOffset;
+        runningCount++;
+        state.offload(reads -> read(reads, begin, end), new Callback<>() {
+            @Override
+            public void onSuccess(DueBatch batch) {
+                runningCount--;
+                due.putAll(batch.messages);
+                readOffset = batch.endOffset;
+                charge.resize(batch.heapBytes);
+                publish();
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                onUnknown(rejection.detail());
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                runningCount = 0;
+                onUnreadable(detail);
+            }
+        });
+    }
+
+    private void onUnreadable(String problem) {
+        context.warnings().warn("delayed unreadable", "Failed to read " + TOPIC + ", retrying: " + problem);
+    }
+
+    /** Runs on a reader thread. */
+    private DueBatch read(LocalReads reads, long begin, long end) {
+        Map<String, DueMessage> messages = new LinkedHashMap<>();
+        long bytes = 0;
+        long offset = begin;
+        for (; offset < Math.min(end, begin + BATCH_COUNT_MAX) && bytes < BATCH_BYTES_MAX; offset++) {
+            DueMessage message = reads.message(TOPIC, offset, DelayedRetained::decode);
+            if (message == null || !isPublishable(message.content.topic())) {
+                context.warnings()
+                        .warn("delayed lost", "Skipping offset " + offset + " of " + TOPIC + ": deleted or invalid");
+            } else if (messages.putIfAbsent(message.content.topic(), message) == null) {
+                bytes += message.content.heapBytes();
+            } else {
+                break;
+            }
+        }
+        return new DueBatch(messages, offset, bytes);
+    }
+
+    /** The publisher's permission was checked when the message arrived, as for any delayed message. */
+    private static DueMessage decode(MessageRecord record) {
+        Map<String, String> stored =
+                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength());
+        return new DueMessage(
+                new PublishService.Sender(PublishContent.publisher(stored), null, Principal.OWNER, record.bornHost()),
+                PublishContent.restore(stored, record.body()));
+    }
+
+    /** An operator can send anything to the topic. */
+    private static boolean isPublishable(String name) {
+        return TopicName.validate(name) == null
+                && name.charAt(0) != TopicFilter.SYSTEM_PREFIX
+                && MqttRecords.isForApplications(TopicName.of(name).topic());
+    }
+
+    private void publish() {
+        runningCount = due.size() + 1;
+        for (DueMessage message : List.copyOf(due.values())) {
+            String name = message.content.topic();
+            publishing.publish(message.sender, message.content, 0, new Callback<>() {
+                @Override
+                public void onSuccess(Boolean stored) {
+                    due.remove(name);
+                    onCompleted();
+                }
+
+                @Override
+                public void onRejected(RejectedException rejection) {
+                    switch (rejection.errorCode().kind()) {
+                        case BUSY, READ_ONLY, UNAVAILABLE -> {}
+                        default -> drop(name, rejection.detail());
+                    }
+                    onCompleted();
+                }
+
+                @Override
+                public void onUnknown(String detail) {
+                    onCompleted();
+                }
+            });
+        }
+        onCompleted();
+    }
+
+    private void drop(String name, String problem) {
+        due.remove(name);
+        context.warnings().warn("delayed", "Dropped a delayed message to the MQTT topic '" + name + "': " + problem);
+    }
+
+    private void onCompleted() {
+        if (--runningCount == 0 && due.isEmpty()) {
+            publishedOffset = readOffset;
+            charge.resize(0);
+            state.store(progress(), new LoggingCallback<>("the progress of delayed retained messages"));
+            pubSub.later(0, this::sweep);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.mqtt.topic.FilterSketch;
+import io.ternmq.node.pubsub.LocalReads;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Finds the {@link ParkedReference}s of parked sessions in the key index. Sessions with the same filter share one
+ * lookup. Blocks, so it belongs to a reader thread.
+ */
+final class ParkedLookup {
+    /** Bounds the memory of one lookup, however high {@link SessionLimits#messagesMax} is. */
+    private static final int POSITIONS_MAX = 1_000_000;
+
+    private static final int CACHED_POSITIONS_MAX = 200_000;
+
+    /** Covers references that were decided before the parking and committed after it. */
+    private static final long TIME_MARGIN_MS = 60_000;
+
+    private final LocalReads reads;
+    private final int countMax;
+    private final long fromMs;
+    private final long lowestPosition;
+    private final Map<Long, long[]> byKey = new HashMap<>();
+    private long cachedCount;
+
+    /**
+     * @param parkedMs when the first of the sessions was parked
+     * @param lowestPosition the lowest position from which a reference is needed
+     */
+    ParkedLookup(LocalReads reads, SessionLimits limits, long parkedMs, long lowestPosition) {
+        this.reads = reads;
+        this.countMax = (int) Math.min(POSITIONS_MAX, limits.messagesMax());
+        this.fromMs = parkedMs - TIME_MARGIN_MS;
+        this.lowestPosition = lowestPosition;
+    }
+
+    /** Returns the first positions of a session's newest references, in ascending order. */
+    long[] positions(ParkedSession session, long fromPosition) {
+        long[] own = {};
+        for (String filter : session.queueingFilters()) {
+            long[] all = merge(own, find(FilterSketch.key(filter), countMax), fromPosition);
+            own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
+        }
+        // These may all be for other sessions, so they must not displace the session's own.
+        return merge(own, find(ParkedReference.ANY_KEY, POSITIONS_MAX), fromPosition);
+    }
+
+    private long[] find(long key, int foundMax) {
+        long[] found = byKey.get(key);
+        if (found == null) {
+            found = reads.positions(ParkedReference.TOPIC, key, fromMs, lowestPosition, foundMax)
+                    .toLongArray();
+            Arrays.sort(found);
+            if (cachedCount + found.length <= CACHED_POSITIONS_MAX) {
+                cachedCount += found.length;
+                byKey.put(key, found);
+            }
+        }
+        return found;
+    }
+
+    /** Returns the distinct positions of both ascending arrays, from the given one on. */
+    private static long[] merge(long[] known, long[] more, long fromPosition) {
+        if (more.length == 0) {
+            return known;
+        }
+        long[] all = new long[known.length + more.length];
+        int count = 0;
+        for (int i = 0, j = 0; i + j < all.length; ) {
+            long position = j == more.length || (i < known.length && known[i] <= more[j]) ? known[i++] : more[j++];
+            if (position >= fromPosition && (count == 0 || position != all[count - 1])) {
+                all[count++] = position;
+            }
+        }
+        return Arrays.copyOf(all, count);
+    }
+}
