@@ -57,7 +57,7 @@ public interface GroupMember extends AutoCloseable {
         });
     }
 
-    /** Receives the outcome of an acknowledgement, once and on any thread. Must not block. */
+    /** Receives the outcome of an acknowledgement, once and on any thread. Must not block or throw. */
     interface AckListener {
         default void onAcknowledged() {}
 

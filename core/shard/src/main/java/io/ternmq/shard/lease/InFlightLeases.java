@@ -70,12 +70,21 @@ final class InFlightLeases {
         return range == null ? singles.get(offset) : split(range, offset);
     }
 
-    /** Returns a lease for every message, unordered. */
-    Collection<MessageLease> all() {
+    /** Returns a lease for every message. Those from ranges come last and in offset order, which makes a sort cheap. */
+    List<MessageLease> all() {
+        List<MessageLease> all = new ArrayList<>(size());
+        singles.values().forEach(all::add);
         while (!ranges.isEmpty()) {
-            List<MessageLease> unused = split(ranges.firstEntry().getValue());
+            all.addAll(split(ranges.firstEntry().getValue()));
         }
-        return singles.values();
+        return all;
+    }
+
+    /** Forgets all messages. */
+    void clear() {
+        singles.clear();
+        ranges.clear();
+        rangedCount = 0;
     }
 
     /** Returns the leases of the messages that are not in a range, unordered. */

@@ -498,7 +498,7 @@ final class QueueLeases implements LeasedQueue {
         Collection<MessageLease> all = open.all();
         all.forEach(messageLease -> messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines()));
         topic.inFlight().closed(all.size());
-        all.clear();
+        open.clear();
         ready.clear();
         audiences.clear();
         chains = null;

@@ -34,8 +34,10 @@ final class AckCall extends Request implements RequestBatcher {
 
     private final AtomicBoolean submitted = new AtomicBoolean();
 
-    /** Null once the request is sealed. */
-    private final AtomicReference<@Nullable PendingAck> joined;
+    private final AtomicReference<PendingAck> joined;
+
+    /** Looks full, so that nothing joins it. */
+    private final PendingAck seal;
 
     private @Nullable PendingAck sealed;
 
@@ -45,6 +47,7 @@ final class AckCall extends Request implements RequestBatcher {
         this.mayBatch = mayBatch;
         this.firstTopic = first.handle().topic();
         this.joined = new AtomicReference<>(first);
+        this.seal = new PendingAck(first.handle(), 0, failure -> {}, null, Integer.MAX_VALUE);
     }
 
     boolean mayBatch() {
@@ -63,18 +66,21 @@ final class AckCall extends Request implements RequestBatcher {
         if (target != serverConnection) {
             return false;
         }
-        for (PendingAck last = joined.get(); last != null && last.count() < COUNT_MAX; last = joined.get()) {
+        while (true) {
+            PendingAck last = Objects.requireNonNull(joined.get());
+            if (last.count() >= COUNT_MAX) {
+                return false;
+            }
             if (joined.compareAndSet(last, new PendingAck(handle, offset, listener, last, last.count() + 1))) {
                 return true;
             }
         }
-        return false;
     }
 
     /** Ends the joining. */
     private @Nullable PendingAck seal() {
-        PendingAck last = joined.getAndSet(null);
-        if (last != null) {
+        PendingAck last = joined.getAndSet(seal);
+        if (last.count() <= COUNT_MAX) {
             sealed = last;
         }
         return sealed;

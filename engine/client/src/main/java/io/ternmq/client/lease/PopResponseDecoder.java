@@ -77,8 +77,8 @@ final class PopResponseDecoder {
     @SuppressWarnings("ReferenceEquality") // the reader reuses its partition, and a miss only costs a handle
     private PopHandle shared(StoredMessage message) {
         PopHandle last = shared;
-        if (last == null
-                || message.partition() != sharedPartition
+        if (message.partition() != sharedPartition
+                || last == null
                 || !Origin.topicOf(message).equals(sharedTopic)) {
             last = newShared(message);
             shared = last;

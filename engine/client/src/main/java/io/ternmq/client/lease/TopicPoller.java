@@ -148,13 +148,14 @@ final class TopicPoller {
             ServerConnection serverConnection, String broker, LeaseRequest request, long waitMs) {
         long pollMs = Math.min(waitMs, POLL_MS_MAX);
         String what = "receive messages of " + topic;
-        int count = count(serverConnection, request);
+
         Call call = new Call(RequestCode.POP_MESSAGE, what, context.timeoutMs())
                 .longPoll(pollMs)
                 .field("consumerGroup", context.group())
                 .field("topic", topic)
                 .field("queueId", ANY_QUEUE)
-                .field("maxMsgNums", count)
+                .field("maxMsgNums", count(serverConnection, request))
+                .field("bulk", true) // a TernMQ extension, which other servers ignore
                 .field("invisibleTime", request.invisible().toMillis())
                 .field("pollTime", pollMs)
                 .field("bname", broker)
@@ -163,9 +164,6 @@ final class TopicPoller {
                 .field("expType", ExactTagFilter.language(filter))
                 .field("exp", filter.expression())
                 .field("order", context.member().ordered());
-        if (count > COUNT_MAX) {
-            call.field("bulk", true); // raises TernMQ's limits; its earlier versions ignore the field
-        }
         return inLane(call).to(serverConnection, response -> read(what, broker, serverConnection, response));
     }
 

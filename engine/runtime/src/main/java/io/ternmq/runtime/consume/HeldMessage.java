@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.ClosedException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -118,7 +119,11 @@ final class HeldMessage implements GroupMember.AckListener {
 
     @Override
     public void onAckFailed(Throwable failure) {
-        failed(ACKNOWLEDGED, batch.member()::ack, Awaiting.cause(failure));
+        try {
+            failed(ACKNOWLEDGED, batch.member()::ack, Awaiting.cause(failure));
+        } catch (ClosedException closed) {
+            LOG.debug("Message {} was not acknowledged before its queue was closed", message());
+        }
     }
 
     /** @param attemptsMax the total number of attempts; 0 for the group's limit */

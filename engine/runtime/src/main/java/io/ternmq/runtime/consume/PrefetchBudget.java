@@ -68,9 +68,13 @@ final class PrefetchBudget {
         return count.get() == 0;
     }
 
-    /** Returns the free budget under the limit that {@link #available} last set. */
-    int free() {
-        return countMax - count.get();
+    int count() {
+        return count.get();
+    }
+
+    /** Returns the limit that {@link #available} last set. */
+    int limit() {
+        return countMax;
     }
 
     /** Returns whether at least half of the budget is free, which makes another receive worthwhile. */

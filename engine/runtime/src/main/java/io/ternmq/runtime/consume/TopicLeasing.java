@@ -59,10 +59,10 @@ final class TopicLeasing implements TopicConsumption {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(2);
 
-    /** The size of {@link #receives}, for reading without the lock. */
-    private volatile int receiveCount;
+    /** A receive may be due once no more than this many messages are held. Spares handlers the lock; at least 0. */
+    private volatile int receiveAtCount;
 
-    private volatile boolean drainsBacklog;
+    private boolean drainsBacklog;
     private Engine.@Nullable Scheduled renewal;
     private boolean backingOff;
     private boolean paused = true;
@@ -128,28 +128,32 @@ final class TopicLeasing implements TopicConsumption {
     }
 
     private void receive() {
-        if (isReceiveDue()) {
+        if (budget.count() <= receiveAtCount) {
             receiveNow();
         }
     }
 
-    private boolean isReceiveDue() {
-        int count = receiveCount;
-        return count == 0 ? budget.isHalfFree() : count == 1 && drainsBacklog && budget.free() >= 2 * receiveMax;
+    /** Returns the most messages that may be held when another receive starts; negative if none may start. */
+    private int dueAtCount() {
+        if (receives.isEmpty()) {
+            return budget.limit() / 2;
+        }
+        return receives.size() == 1 && drainsBacklog ? budget.limit() - 2 * receiveMax : -1;
     }
 
     private synchronized void receiveNow() {
-        if (paused || stopping || backingOff || workers.isShutdown()) {
+        if (paused || stopping || backingOff || workers.isShutdown() || budget.count() > dueAtCount()) {
             return;
         }
         int count = Math.min(budget.available(engine.nanoTime()), receiveMax);
-        if (count == 0 || !isReceiveDue()) {
+        if (count == 0 || budget.count() > dueAtCount()) { // the limit has just fallen
+            receiveAtCount = Math.max(0, dueAtCount());
             return;
         }
         CompletableFuture<List<LeasedMessage>> open =
                 member.receive(new GroupMember.LeaseRequest(topic.topic(), count, leaseTime, engine.renewable(WAIT)));
         receives.add(open);
-        receiveCount = receives.size();
+        receiveAtCount = Math.max(0, dueAtCount());
         CompletableFuture<List<LeasedMessage>> unused =
                 open.whenComplete((leases, failure) -> onReceived(open, leases, failure));
     }
@@ -184,7 +188,7 @@ final class TopicLeasing implements TopicConsumption {
         // Two responses may overtake each other, which a single handler would notice.
         drainsBacklog = count > GroupMember.RECEIVE_MAX && plan.concurrency() > 1;
         receives.remove(open);
-        receiveCount = receives.size();
+        receiveAtCount = Math.max(0, dueAtCount());
     }
 
     /**
@@ -243,10 +247,10 @@ final class TopicLeasing implements TopicConsumption {
                 budget.removeBytes(batch.bodyBytes());
             }
         }
-        if (budget.remove(messages.size()) == 0) {
+        if (budget.remove(messages.size()) <= receiveAtCount) {
             endIfStopping();
+            receiveNow();
         }
-        receive();
     }
 
     private synchronized void endIfStopping() {

@@ -1,8 +1,10 @@
 package io.ternmq.runtime.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
 import io.ternmq.Partition;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -40,8 +42,7 @@ class HeldMessageTest {
         }
     };
 
-    @Test
-    void aDeadLetterThatCouldNotBeMovedIsMovedByWhatItsLeaseIsKnownByThen() {
+    private static LeasedMessage lease() {
         StoredMessage.SenderHeaders none =
                 new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         StoredMessage message = new StoredMessage(
@@ -55,7 +56,43 @@ class HeldMessageTest {
                 Instant.EPOCH,
                 Instant.EPOCH,
                 "");
-        HeldBatch batch = new HeldBatch(engine, member, List.of(new LeasedMessage(message, LATER, "lease")));
+        return new LeasedMessage(message, LATER, "lease");
+    }
+
+    @Test
+    void aFailedAcknowledgementIsRetried() {
+        StandInMember busyOnce = new StandInMember() {
+            @Override
+            public CompletableFuture<Void> ack(LeasedMessage lease) {
+                return answers.remove();
+            }
+        };
+
+        new HeldBatch(engine, busyOnce, List.of(lease())).messages().get(0).ack();
+        engine.scheduled.remove().run();
+
+        assertThat(answers).isEmpty();
+        assertThat(engine.scheduled).isEmpty();
+    }
+
+    /** The listener runs inside the engine, among those of other messages. */
+    @Test
+    void anAcknowledgementThatFailsAfterTheEngineClosedThrowsNothing() {
+        StandInEngine closed = new StandInEngine() {
+            @Override
+            public Scheduled schedule(Duration delay, Runnable task) {
+                throw new ClosedException("closed");
+            }
+        };
+        HeldMessage held =
+                new HeldBatch(closed, member, List.of(lease())).messages().get(0);
+
+        assertThatCode(() -> held.onAckFailed(new ClosedException("closed"))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aDeadLetterThatCouldNotBeMovedIsMovedByWhatItsLeaseIsKnownByThen() {
+        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()));
         batch.messages().get(0).deadLetter("why");
         engine.scheduled.remove().run();
         assertThat(buried).containsExactly("lease+", "lease++");
