@@ -27,10 +27,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -211,13 +209,14 @@ class LoadBalancerTest {
                     received.add(message.text());
                 })
                 .start());
-        var producer = started(PROVIDER.newProducerBuilder()
+        var producer = clients.opened(PROVIDER.newProducerBuilder()
                 .setClientConfiguration(grpc())
                 .setTopics(topic)
                 .setTransactionChecker(
                         message -> UTF_8.decode(message.getBody()).toString().startsWith("chk")
                                 ? TransactionResolution.COMMIT
-                                : TransactionResolution.UNKNOWN)::build);
+                                : TransactionResolution.UNKNOWN)
+                .build());
         for (int i = 0; brokers.size() < 6; i++) {
             assertThat(i)
                     .as("rounds until each kind has reached both shards: %s", brokers)
@@ -311,21 +310,24 @@ class LoadBalancerTest {
         });
         push.start();
         clients.opened((AutoCloseable) push::shutdown);
-        started(PROVIDER.newPushConsumerBuilder()
+        clients.opened(PROVIDER.newPushConsumerBuilder()
                 .setClientConfiguration(grpc())
                 .setConsumerGroup(unique("grpc"))
                 .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
                 .setMessageListener(message -> {
                     received.get("grpc").add(UTF_8.decode(message.getBody()).toString());
                     return ConsumeResult.SUCCESS;
-                })::build);
+                })
+                .build());
         var remoting = configured(new DefaultMQProducer(unique("producers"), SIGNER), address(REMOTING));
         remoting.start();
         clients.opened((AutoCloseable) remoting::shutdown);
-        var grpc = started(
-                PROVIDER.newProducerBuilder().setClientConfiguration(grpc()).setTopics(topic)::build);
+        var grpc = clients.opened(PROVIDER.newProducerBuilder()
+                .setClientConfiguration(grpc())
+                .setTopics(topic)
+                .build());
         // A gRPC group starts at the end of each shard when it first asks there.
-        Waiting.soon().pollInterval(Duration.ofMillis(200)).ignoreExceptions().until(() -> {
+        Waiting.soon().pollInterval(Duration.ofMillis(200)).until(() -> {
             String round = unique("first");
             for (var queue : remoting.fetchPublishMessageQueues(topic)) {
                 remoting.send(
@@ -371,14 +373,6 @@ class LoadBalancerTest {
                     .alias(consumer + " gets all that " + sender.name() + " sent")
                     .until(() -> bodies.containsAll(sender.acknowledged().keySet())));
         }
-    }
-
-    /** On a busy machine, a node's first TLS handshake can take longer than the client's fixed ten seconds. */
-    private <T extends AutoCloseable> T started(Callable<T> builder) {
-        return clients.opened(Waiting.within(FAILOVER)
-                .pollInSameThread()
-                .ignoreException(IllegalStateException.class)
-                .until(builder, Objects::nonNull));
     }
 
     private static boolean leadsFirstShard(ServerProcess node) {

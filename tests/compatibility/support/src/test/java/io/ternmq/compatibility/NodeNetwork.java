@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,9 +38,10 @@ final class NodeNetwork implements AutoCloseable {
     private final int count;
 
     private NodeNetwork(int count) {
-        long pid = ProcessHandle.current().pid();
-        this.name = "tern" + Long.toString(pid, Character.MAX_RADIX);
-        this.subnet = "10." + (100 + pid % 100) + "." + pid / 100 % 250 + ".";
+        // Not the process id: tests of one process have networks at the same time, and closing deletes by name.
+        int id = ThreadLocalRandom.current().nextInt(1 << 30, Integer.MAX_VALUE);
+        this.name = "tern" + Integer.toString(id, Character.MAX_RADIX);
+        this.subnet = "10." + (100 + id % 100) + "." + id / 100 % 250 + ".";
         this.count = count;
     }
 
