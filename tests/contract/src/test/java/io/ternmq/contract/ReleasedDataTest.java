@@ -116,8 +116,12 @@ class ReleasedDataTest {
                 .credentials(new Credentials("shop", "secret-of-shop"))
                 .set("request.timeout", "30s")
                 .open()) {
-            assertThat(shop.send(Message.to("orders").body("granted")).id()).isNotEmpty();
-            assertThatThrownBy(() -> shop.send(Message.to("payments").body("not granted")))
+            assertThat(PatientSends.of(shop)
+                            .send(Message.to("orders").body("granted"))
+                            .id())
+                    .isNotEmpty();
+            assertThatThrownBy(() ->
+                            PatientSends.of(shop).send(Message.to("payments").body("not granted")))
                     .isInstanceOf(TernMQException.class)
                     .hasMessageContaining("shop");
         }

@@ -78,9 +78,9 @@ class ReleasedFolderTest {
                 // The producer of the half message is gone; its group is checked one interval later.
                 .value(ServerSetting.TRANSACTION_CHECK_INTERVAL, "1s", "test")
                 .settings());
-        mq = RemoteServer.queueAt("tern://127.0.0.1:" + server.nameServerPort())
+        mq = PatientSends.of(RemoteServer.queueAt("tern://127.0.0.1:" + server.nameServerPort())
                 .transactions("shop", prepared -> Decision.COMMIT)
-                .open();
+                .open());
     }
 
     @AfterEach

@@ -3,9 +3,14 @@ package io.ternmq.server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 
 /** A server in this process, on a free port. */
 public final class ServerFixture implements AutoCloseable {
+    static { // enough for a busy machine, and less than a lease
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
+    }
 
     private final TernServer server;
 

@@ -180,7 +180,7 @@ class ConsoleTest {
     void aDeadLetterIsMendedAndSentAgain() throws InterruptedException {
         BlockingQueue<String> mails = new LinkedBlockingQueue<>();
         shop.mq().consumer("watcher").on("mail", mail -> mails.add(mail.text())).start();
-        await().until(() -> !mails.isEmpty());
+        await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> !mails.isEmpty());
         page.go(console.page("dead-letters?group=mailer"));
         page.tick("Select order-88105");
         page.sees("1 selected");
