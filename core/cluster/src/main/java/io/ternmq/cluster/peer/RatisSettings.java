@@ -37,8 +37,9 @@ public final class RatisSettings {
     /** The largest entry crosses the network without waiting for a window update. */
     private static final SizeInBytes FLOW_CONTROL_WINDOW = SizeInBytes.valueOf(2 * ENTRY_MAX.getSize());
 
-    private static final String EVENT_LOOPS = "org.apache.ratis.thirdparty.io.netty.eventLoopThreads";
+    private static final String NETTY = "org.apache.ratis.thirdparty.io.netty.";
     private static final int CORES_PER_EVENT_LOOP = 2;
+    private static final int DIRECT_ARENAS_MAX = 4;
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
     /** Each snapshot purges the Raft entries that {@code RaftLogRetention} does not retain. */
@@ -59,7 +60,10 @@ public final class RatisSettings {
     static {
         GRPC.setLevel(Level.SEVERE);
         int eventLoops = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_EVENT_LOOP);
-        System.getProperties().putIfAbsent(EVENT_LOOPS, Integer.toString(eventLoops));
+        int arenas = Math.min(eventLoops, DIRECT_ARENAS_MAX);
+        // By default, each core gets an event loop and two arenas of at least 2 MiB.
+        System.getProperties().putIfAbsent(NETTY + "eventLoopThreads", Integer.toString(eventLoops));
+        System.getProperties().putIfAbsent(NETTY + "allocator.numDirectArenas", Integer.toString(arenas));
     }
 
     private RatisSettings() {}
