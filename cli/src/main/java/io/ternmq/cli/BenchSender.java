@@ -1,5 +1,7 @@
 package io.ternmq.cli;
 
+import io.ternmq.SendReceipt;
+import org.jspecify.annotations.Nullable;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.TernMQ;
@@ -72,14 +74,26 @@ final class BenchSender implements Runnable {
         long startNs = context.nanoClock().nanoTime();
         byte[] body = new byte[plan.sizeBytes()];
         ByteBuffer.wrap(body).putLong(startNs);
-        var unused = producer.sendAsync(Message.to(plan.topic()).body(body)).whenComplete((receipt, error) -> {
-            if (error == null) {
-                meters.sent(context.nanoClock().nanoTime() - startNs);
-            } else {
-                meters.failed();
-                LockSupport.parkNanos(PAUSE_AFTER_ERROR_NS);
-            }
-            permits.release();
-        });
+        Message message = Message.to(plan.topic()).body(body);
+        if (plan.inFlight() > 1) {
+            var unused = producer.sendAsync(message).whenComplete((receipt, error) -> onSent(startNs, error, permits));
+            return;
+        }
+        try {
+            SendReceipt unused = producer.send(message);
+            onSent(startNs, null, permits);
+        } catch (TernMQException error) {
+            onSent(startNs, error, permits);
+        }
+    }
+
+    private void onSent(long startNs, @Nullable Throwable error, Semaphore permits) {
+        if (error == null) {
+            meters.sent(context.nanoClock().nanoTime() - startNs);
+        } else {
+            meters.failed();
+            LockSupport.parkNanos(PAUSE_AFTER_ERROR_NS);
+        }
+        permits.release();
     }
 }

@@ -348,15 +348,17 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     @Override
-    public void messageAppended(int queueNo, int tagHash, long offset) {
+    public void messagesAppended(int queueNo, int tagHash, long firstOffset, int count) {
         if (appendedQueues.isEmpty() || appendedQueues.getInt(appendedQueues.size() - 1) != queueNo) {
             appendedQueues.addInt(queueNo);
         }
         waiters.messageAppended(queueNo, tagHash);
         delayed.messageAppended(queueNo, nowMs);
-        timed.messageAppended(queueNo, tagHash, offset);
+        for (int i = 0; i < count; i++) {
+            timed.messageAppended(queueNo, tagHash, firstOffset + i);
+        }
         leases.messageAppended(queueNo);
-        appendedMessages.lazySet(appendedMessages.getPlain() + 1);
+        appendedMessages.lazySet(appendedMessages.getPlain() + count);
     }
 
     @Override

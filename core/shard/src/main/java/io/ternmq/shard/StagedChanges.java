@@ -19,12 +19,15 @@ final class StagedChanges {
 
     private int[] queueNos = new int[INITIAL_COUNT];
     private int[] tagHashes = new int[INITIAL_COUNT];
+    /** Consecutive messages of one queue and tag are one change. */
+    private int[] messageCounts = new int[INITIAL_COUNT];
+
     private int count;
 
     interface Target {
         void recordAppended(ControlRecord record, long position);
 
-        void messageAppended(int queueNo, int tagHash, long offset);
+        void messagesAppended(int queueNo, int tagHash, long firstOffset, int count);
     }
 
     void add(ControlRecord record, long position) {
@@ -34,7 +37,13 @@ final class StagedChanges {
     }
 
     void add(int queueNo, int tagHash, long offset) {
+        int last = count - 1;
+        if (last >= 0 && records[last] == null && queueNos[last] == queueNo && tagHashes[last] == tagHash) {
+            messageCounts[last]++;
+            return;
+        }
         growIfFull();
+        messageCounts[count] = 1;
         records[count] = null;
         locations[count] = offset;
         queueNos[count] = queueNo;
@@ -46,7 +55,7 @@ final class StagedChanges {
         for (int i = 0; i < count; i++) {
             ControlRecord record = records[i];
             if (record == null) {
-                target.messageAppended(queueNos[i], tagHashes[i], locations[i]);
+                target.messagesAppended(queueNos[i], tagHashes[i], locations[i], messageCounts[i]);
             } else {
                 target.recordAppended(record, locations[i]);
             }
@@ -73,5 +82,6 @@ final class StagedChanges {
         locations = Arrays.copyOf(locations, capacity);
         queueNos = Arrays.copyOf(queueNos, capacity);
         tagHashes = Arrays.copyOf(tagHashes, capacity);
+        messageCounts = Arrays.copyOf(messageCounts, capacity);
     }
 }

@@ -40,6 +40,7 @@ import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
+import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.runtime.CallbackThread;
@@ -119,7 +120,8 @@ final class ServerEngine implements Engine {
         this.sendClient = new SendClient(
                 new SendContext(settings.producerGroup(), timeoutMs, routeCache),
                 new Bodies(settings.compressionThreshold()),
-                clock);
+                clock,
+                callbacks::executeAll);
         this.endTransactionClient = new EndTransactionClient(routeCache, timeoutMs);
         this.replies = new Replies(new Replies.Parts(
                 sendClient, clientRegistration, connections, routeCache, clock, settings.producerGroup(), timeoutMs));
@@ -166,14 +168,17 @@ final class ServerEngine implements Engine {
         return connections.wakeups();
     }
 
-    private static <T> CompletableFuture<T> tooManyCallbacks() {
-        return CompletableFuture.failedFuture(
-                new BusyException("cannot send: too many callbacks of earlier sends are pending"));
+    private static BusyException tooManyCallbacks() {
+        return new BusyException("cannot send: too many callbacks of earlier sends are pending");
     }
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return guarded(() -> routeCache.writable(topic));
+        try {
+            return routeCache.writable(topic);
+        } catch (TernMQException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override
@@ -183,12 +188,24 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return callbacks.isFull() ? tooManyCallbacks() : sendClient.send(partition, message);
+        return callbacks.isFull()
+                ? CompletableFuture.failedFuture(tooManyCallbacks())
+                : sendClient.send(partition, message);
+    }
+
+    @Override
+    public void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
+        if (callbacks.isFull()) {
+            throw tooManyCallbacks();
+        }
+        sendClient.submit(partition, message, listener);
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return callbacks.isFull() ? tooManyCallbacks() : sendClient.send(partition, messages);
+        return callbacks.isFull()
+                ? CompletableFuture.failedFuture(tooManyCallbacks())
+                : sendClient.send(partition, messages);
     }
 
     @Override

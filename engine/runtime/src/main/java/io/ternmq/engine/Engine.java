@@ -86,6 +86,13 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message);
 
     /**
+     * Like {@link #send(Partition, OutgoingMessage)}, but needs no future. It either throws or notifies the listener.
+     */
+    default void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
+        var unused = send(partition, message).whenComplete(listener::onComplete);
+    }
+
+    /**
      * Stores a batch atomically in one of the {@link #writable} partitions.
      *
      * @param messages at least one, none delayed

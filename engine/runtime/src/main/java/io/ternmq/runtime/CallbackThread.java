@@ -1,6 +1,7 @@
 package io.ternmq.runtime;
 
 import java.lang.invoke.VarHandle;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -52,7 +53,24 @@ public final class CallbackThread implements Executor, AutoCloseable {
      * batch.
      */
     public void enqueue(Runnable callback) {
-        if (enqueued.incrementAndGet() - done > QUEUED_MAX) {
+        enqueue(callback, 1);
+    }
+
+    /** Like {@link #execute} for each callback, but at the cost of one. Takes ownership of the list. */
+    public void executeAll(List<Runnable> callbacks) {
+        enqueue(new Group(callbacks), callbacks.size());
+        wake();
+    }
+
+    private record Group(List<Runnable> callbacks) implements Runnable {
+        @Override
+        public void run() {
+            callbacks.forEach(Runnable::run);
+        }
+    }
+
+    private void enqueue(Runnable callback, int count) {
+        if (enqueued.addAndGet(count) - done > QUEUED_MAX) {
             full = true;
         }
         queue.add(callback);
@@ -100,19 +118,36 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private void drain() {
         int count = 0;
         for (Runnable callback = queue.poll(); callback != null; callback = queue.poll()) {
-            try {
-                callback.run();
-            } catch (Throwable e) { // futures catch their own callbacks' exceptions, so this came from a plain task
-                LOG.warn("A callback failed", e);
+            if (callback instanceof Group group) {
+                runAll(group.callbacks());
+                count += group.callbacks().size();
+            } else {
+                run(callback);
+                count++;
             }
-            if (Thread.currentThread() == thread) {
-                boolean unused = Thread.interrupted(); // keep an interrupt from affecting the next callback or the park
-            }
-            if (++count % REPORT_EVERY == 0) {
-                report(REPORT_EVERY);
+            if (count >= REPORT_EVERY) {
+                report(count);
+                count = 0;
             }
         }
-        report(count % REPORT_EVERY);
+        report(count);
+    }
+
+    private void runAll(List<Runnable> callbacks) {
+        for (int i = 0; i < callbacks.size(); i++) {
+            run(callbacks.get(i));
+        }
+    }
+
+    private void run(Runnable callback) {
+        try {
+            callback.run();
+        } catch (Throwable e) { // futures catch their own callbacks' exceptions, so this came from a plain task
+            LOG.warn("A callback failed", e);
+        }
+        if (Thread.currentThread() == thread) {
+            boolean unused = Thread.interrupted(); // keep an interrupt from affecting the next callback or the park
+        }
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer: the callback thread or, after it exits, the caller

@@ -7,10 +7,14 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,24 @@ class CallbackThreadTest {
         });
         callbacks.execute(left::countDown);
         assertThat(left.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aGroupRunsInOrderDespiteAFailureAndCountsWithAllItsCallbacks() {
+        var blocked = new CompletableFuture<Boolean>();
+        List<Integer> ran = Collections.synchronizedList(new ArrayList<>());
+        List<Runnable> group = new ArrayList<>(List.of(blocked::join, () -> {
+            throw new AssertionError("the application's mistake");
+        }));
+        List<Integer> numbers = IntStream.range(0, COUNT).boxed().toList();
+        numbers.forEach(number -> group.add(() -> ran.add(number)));
+
+        callbacks.executeAll(group);
+        assertThat(callbacks.isFull()).isTrue();
+        blocked.complete(true);
+
+        await().atMost(30, TimeUnit.SECONDS).until(() -> !callbacks.isFull());
+        assertThat(ran).isEqualTo(numbers);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.SendRequest;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -136,6 +137,18 @@ class SendAndPullTest {
         assertThat(records(pulled))
                 .extracting(record -> new String(record.body(), StandardCharsets.UTF_8))
                 .containsExactly("one", "two", "three");
+    }
+
+    @Test
+    void aBatchIsAcknowledgedWithoutIdsOnRequest() {
+        Map<String, Object> fields = BrokerFixture.sendFields("orders", 2, Map.of());
+        fields.put(SendRequest.WITHOUT_IDS, true);
+        client.ask(RequestCode.SEND_BATCH_MESSAGE, fields, BatchBytes.of(List.of("one", "two")));
+
+        RemotingFrame sent = client.ask(RequestCode.SEND_BATCH_MESSAGE, fields, BatchBytes.of(List.of("3", "4")));
+
+        assertThat(sent.get("msgId")).isNull();
+        assertThat(sent.getLong("queueOffset")).isEqualTo(2);
     }
 
     @Test

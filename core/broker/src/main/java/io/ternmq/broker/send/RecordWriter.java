@@ -35,6 +35,8 @@ final class RecordWriter {
     private final SentProperties properties = new SentProperties();
     private final UniqueKeys uniqueKeys = new UniqueKeys();
     private final Map<String, byte[]> topicNames = new HashMap<>();
+    private String lastTopic = "";
+    private byte[] lastTopicBytes = {};
     private String topic = "";
     private String producerGroup = "";
     private AppendRule alongside = AppendRule.NONE;
@@ -54,15 +56,19 @@ final class RecordWriter {
         produceRequest.next(fields);
         scan();
         if (properties.isLeased() || properties.uniqueKeyLength() == 0) {
-            Map<String, String> normalised = propertiesMap();
-            normalised.remove(PropertyNames.POP_CHECK);
-            normalised.putIfAbsent(PropertyNames.UNIQUE_KEY, uniqueKeys.next(nowMs));
-            byte[] bytes = MessageProperties.format(normalised);
-            if (properties.isLeased() || bytes.length <= MessageRecordLayout.PROPERTIES_BYTES_MAX) {
-                setProperties(bytes);
-            }
+            normalise(nowMs);
         }
         return properties;
+    }
+
+    private void normalise(long nowMs) {
+        Map<String, String> normalised = propertiesMap();
+        normalised.remove(PropertyNames.POP_CHECK);
+        normalised.putIfAbsent(PropertyNames.UNIQUE_KEY, uniqueKeys.next(nowMs));
+        byte[] bytes = MessageProperties.format(normalised);
+        if (properties.isLeased() || bytes.length <= MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+            setProperties(bytes);
+        }
     }
 
     /** Returns the parsed properties, valid until the next message. */
@@ -150,7 +156,7 @@ final class RecordWriter {
      * @param length the result of {@link #measure}
      */
     EncodedMessage write(UnsafeBuffer view, int at, int length, boolean indexKeys) {
-        int unused = encoder.encode(fields, view, at);
+        encoder.encode(fields, view, at, length);
         return new EncodedMessage(view, at, length, properties.tagHash(), indexKeys ? properties.keyHashes() : NO_KEYS);
     }
 
@@ -169,6 +175,14 @@ final class RecordWriter {
     }
 
     private byte[] utf8(String name) {
+        if (!name.equals(lastTopic)) {
+            lastTopicBytes = cachedUtf8(name);
+            lastTopic = name;
+        }
+        return lastTopicBytes;
+    }
+
+    private byte[] cachedUtf8(String name) {
         byte[] known = topicNames.get(name);
         if (known == null) {
             if (topicNames.size() >= TOPICS_CACHED_MAX) {

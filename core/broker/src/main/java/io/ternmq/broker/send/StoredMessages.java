@@ -37,9 +37,10 @@ public interface StoredMessages {
 
     /** Returns whether the messages have consecutive offsets in one queue, which holds unless some were duplicates. */
     default boolean areContiguous() {
+        int queueId = queueId(0);
+        long offset = offset(0);
         for (int i = 1; i < count(); i++) {
-            if (queueId(i) != queueId(0)
-                    || message(i).queueOffset() != message(0).queueOffset() + i) {
+            if (queueId(i) != queueId || offset(i) != offset + i) {
                 return false;
             }
         }

@@ -2,6 +2,7 @@ package io.ternmq.log.index;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,7 +22,9 @@ final class KeyBuffer implements AutoCloseable {
     private final UnsafeBuffer entries;
     private final int capacity;
     private volatile int generation;
-    private volatile int count;
+    /** Set with release semantics, which spares the shard thread a fence per key. */
+    private final AtomicInteger count = new AtomicInteger();
+
     private volatile boolean sealed;
     private int generationCount;
     private long positionBefore;
@@ -45,25 +48,25 @@ final class KeyBuffer implements AutoCloseable {
         generationCount++;
         generation = generationCount;
         VarHandle.releaseFence();
-        count = 0;
+        count.set(0);
         sealed = false;
         positionBefore = lastPosition;
     }
 
     boolean hasCapacityFor(int added) {
-        return count + added <= capacity;
+        return count.getPlain() + added <= capacity;
     }
 
     /** Appends all keys of one record together, so that they never span two runs. */
     void append(long[] hashes, int hashCount, long position, long timeMs) {
-        int begin = count;
+        int begin = count.getPlain();
         for (int i = 0; i < hashCount; i++) {
             int index = (begin + i) * KeyRunLayout.ENTRY_BYTES;
             entries.putLong(index + KeyRunLayout.HASH, hashes[i]);
             entries.putLong(index + KeyRunLayout.POSITION, position);
             entries.putLong(index + KeyRunLayout.TIME, timeMs);
         }
-        count = begin + hashCount;
+        count.setRelease(begin + hashCount);
     }
 
     void seal() {
@@ -75,7 +78,7 @@ final class KeyBuffer implements AutoCloseable {
     }
 
     int count() {
-        return count;
+        return count.get();
     }
 
     long hash(int i) {
@@ -105,7 +108,7 @@ final class KeyBuffer implements AutoCloseable {
     }
 
     void find(KeyQuery query) {
-        for (int i = count - 1; i >= 0 && !query.isFull(); i--) {
+        for (int i = count() - 1; i >= 0 && !query.isFull(); i--) {
             if (hash(i) == query.keyHash()) {
                 query.offer(query.keyHash(), position(i), timeMs(i));
             }
@@ -115,7 +118,7 @@ final class KeyBuffer implements AutoCloseable {
     void findNewest(KeyBatch batch, LogBounds bounds) {
         long start = bounds.startPosition();
         long end = bounds.committedPosition();
-        int entryCount = count;
+        int entryCount = count();
         for (int i = 0; i < entryCount; i++) {
             long position = position(i);
             if (position >= start && position < end) {

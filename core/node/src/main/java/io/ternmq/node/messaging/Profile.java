@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum Profile {
     // Arguments: who decides on ordering, tag comparison, start of a new group, maximum count and bytes per lease
     // request, maximum count and bytes per read by offset, maximum wait in ms.
-    REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 1_024, 512 << 10, 60_000),
+    REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 4_096, 512 << 10, 60_000),
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
     HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
     MQTT(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 1 << 20, 0, 0, 60_000),

@@ -27,6 +27,8 @@ public final class BatchBody {
     private int current;
     private int next;
     private int end;
+    private int bodyLength;
+    private int propertiesLength;
 
     public BatchBody wrap(DirectBuffer buffer, int index, int length) {
         buffer.boundsCheck(index, length);
@@ -56,10 +58,12 @@ public final class BatchBody {
             throw new MalformedMessageException("batch totalSize", totalSize, INNER_BYTES_MIN + ".." + remaining);
         }
         current = next;
+        bodyLength = buffer.getInt(current + BODY_LENGTH, BIG_ENDIAN);
         if (bodyLength() < 0 || bodyLength() > totalSize - INNER_BYTES_MIN) {
             throw new MalformedMessageException(
                     "batch bodyLength", bodyLength(), "0.." + (totalSize - INNER_BYTES_MIN));
         }
+        propertiesLength = buffer.getShort(bodyIndex() + bodyLength, BIG_ENDIAN);
         int propertiesExpected = totalSize - INNER_BYTES_MIN - bodyLength();
         if (propertiesLength() != propertiesExpected) {
             throw new MalformedMessageException("batch propertiesLength", propertiesLength(), "" + propertiesExpected);
@@ -78,7 +82,7 @@ public final class BatchBody {
     }
 
     public int bodyLength() {
-        return buffer.getInt(current + BODY_LENGTH, BIG_ENDIAN);
+        return bodyLength;
     }
 
     public int propertiesIndex() {
@@ -86,6 +90,6 @@ public final class BatchBody {
     }
 
     public int propertiesLength() {
-        return buffer.getShort(bodyIndex() + bodyLength(), BIG_ENDIAN);
+        return propertiesLength;
     }
 }

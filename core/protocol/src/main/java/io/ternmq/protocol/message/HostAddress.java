@@ -3,6 +3,7 @@ package io.ternmq.protocol.message;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -15,10 +16,15 @@ public final class HostAddress {
 
     private final byte[] address;
     private final int port;
+    /** The encoding of an IPv4 address and its port; 0 for IPv6. */
+    private final long encodedIpv4;
 
     private HostAddress(byte[] address, int port) {
         this.address = address;
         this.port = port;
+        this.encodedIpv4 = isIpv6()
+                ? 0
+                : ((long) ByteBuffer.wrap(address).getInt() << Integer.SIZE) | Integer.toUnsignedLong(port);
     }
 
     /**
@@ -61,11 +67,18 @@ public final class HostAddress {
 
     /** Writes the address and port, and returns {@link #encodedLength}. */
     public int encode(MutableDirectBuffer dst, int index) {
-        for (int i = 0; i < address.length; i++) { // for so few bytes, a loop is faster than a bulk copy's checks
-            dst.putByte(index + i, address[i]);
+        if (isIpv6()) {
+            dst.putBytes(index, address);
+            dst.putInt(index + address.length, port, ByteOrder.BIG_ENDIAN);
+        } else {
+            dst.putLong(index, encodedIpv4, ByteOrder.BIG_ENDIAN);
         }
-        dst.putInt(index + address.length, port, ByteOrder.BIG_ENDIAN);
         return encodedLength();
+    }
+
+    /** Returns whether this is an IPv4 address, and the one that is encoded at the index. */
+    boolean isIpv4At(DirectBuffer buffer, int index, int hostBytes) {
+        return hostBytes == Long.BYTES && !isIpv6() && buffer.getLong(index, ByteOrder.BIG_ENDIAN) == encodedIpv4;
     }
 
     public boolean isIpv6() {

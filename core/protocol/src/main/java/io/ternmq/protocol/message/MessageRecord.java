@@ -17,6 +17,7 @@ public final class MessageRecord {
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int index;
     private int length;
+    private @Nullable HostAddress lastStoreHost;
 
     public MessageRecord wrap(DirectBuffer buffer, int index, int length) {
         buffer.boundsCheck(index, length);
@@ -36,32 +37,36 @@ public final class MessageRecord {
         if (length < MessageRecordLayout.RECORD_BYTES_MIN) {
             return problem("record", length, "at least " + MessageRecordLayout.RECORD_BYTES_MIN + " bytes");
         }
-        if (totalSize() != length) {
-            return problem("totalSize", totalSize(), Integer.toString(length));
+        int totalSize = totalSize();
+        if (totalSize != length) {
+            return problem("totalSize", totalSize, Integer.toString(length));
         }
-        if (magic() != MessageRecordLayout.MAGIC_V1 && magic() != MessageRecordLayout.MAGIC_V2) {
-            return problem("magic", "0x" + Integer.toHexString(magic()), "a message record's");
+        int magic = magic();
+        if (magic != MessageRecordLayout.MAGIC_V1 && magic != MessageRecordLayout.MAGIC_V2) {
+            return problem("magic", "0x" + Integer.toHexString(magic), "a message record's");
         }
-        return validateLengths();
+        return validateLengths(MessageRecordLayout.topicLengthBytes(magic));
     }
 
-    private @Nullable String validateLengths() {
-        int topicLengthBytes = MessageRecordLayout.topicLengthBytes(magic());
+    private @Nullable String validateLengths(int topicLengthBytes) {
         int afterBodyLength = MessageRecordLayout.bodyLength(sysFlag()) + Integer.BYTES;
         int bodyBytesMax = length - afterBodyLength - topicLengthBytes - Short.BYTES;
         if (bodyBytesMax < 0) {
             return problem("record", length, "enough bytes for both hosts");
         }
-        if (bodyLength() < 0 || bodyLength() > bodyBytesMax) {
-            return problem("bodyLength", bodyLength(), "0.." + bodyBytesMax);
+        int bodyLength = intAt(afterBodyLength - Integer.BYTES);
+        if (bodyLength < 0 || bodyLength > bodyBytesMax) {
+            return problem("bodyLength", bodyLength, "0.." + bodyBytesMax);
         }
-        int topicBytesMax = bodyBytesMax - bodyLength();
-        if (topicLength() < 1 || topicLength() > Math.min(topicBytesMax, MessageRecordLayout.TOPIC_BYTES_MAX)) {
-            return problem("topicLength", topicLength(), "1.." + topicBytesMax);
+        int topicBytesMax = bodyBytesMax - bodyLength;
+        int at = index + afterBodyLength + bodyLength;
+        int topicLength = topicLengthBytes == Byte.BYTES ? buffer.getByte(at) : buffer.getShort(at, BIG_ENDIAN);
+        if (topicLength < 1 || topicLength > Math.min(topicBytesMax, MessageRecordLayout.TOPIC_BYTES_MAX)) {
+            return problem("topicLength", topicLength, "1.." + topicBytesMax);
         }
-        int propertiesExpected = topicBytesMax - topicLength();
-        if (propertiesLength() != propertiesExpected) {
-            return problem("propertiesLength", propertiesLength(), Integer.toString(propertiesExpected));
+        int propertiesLength = buffer.getShort(at + topicLengthBytes + topicLength, BIG_ENDIAN);
+        if (propertiesLength != topicBytesMax - topicLength) {
+            return problem("propertiesLength", propertiesLength, Integer.toString(topicBytesMax - topicLength));
         }
         return null;
     }
@@ -138,8 +143,14 @@ public final class MessageRecord {
     /** Returns the broker's advertised address at the time of storing. */
     public HostAddress storeHost() {
         int sysFlag = sysFlag();
-        return HostAddress.read(
-                buffer, index + MessageRecordLayout.storeHost(sysFlag), MessageRecordLayout.storeHostBytes(sysFlag));
+        int at = index + MessageRecordLayout.storeHost(sysFlag);
+        int hostBytes = MessageRecordLayout.storeHostBytes(sysFlag);
+        HostAddress host = lastStoreHost;
+        if (host == null || !host.isIpv4At(buffer, at, hostBytes)) {
+            host = HostAddress.read(buffer, at, hostBytes);
+            lastStoreHost = host;
+        }
+        return host;
     }
 
     /** Returns the number of times the message was sent back for retry. */

@@ -43,28 +43,41 @@ public final class MessageRecordEncoder {
      */
     public int encode(MessageFields fields, MutableDirectBuffer dst, int index) {
         int length = encodedLength(fields);
+        encode(fields, dst, index, length);
+        return length;
+    }
+
+    /** Like {@link #encode(MessageFields, MutableDirectBuffer, int)}, given the {@link #encodedLength}. */
+    public void encode(MessageFields fields, MutableDirectBuffer dst, int index, int length) {
         int sysFlag = fields.effectiveSysFlag();
-        dst.putInt(index + MessageRecordLayout.TOTAL_SIZE, length, BIG_ENDIAN);
-        dst.putInt(index + MessageRecordLayout.MAGIC, magic(fields.topicBytes().capacity()), BIG_ENDIAN);
-        dst.putInt(index + MessageRecordLayout.QUEUE_ID, fields.queueId(), BIG_ENDIAN);
-        dst.putInt(index + MessageRecordLayout.FLAG, fields.flag(), BIG_ENDIAN);
+        dst.putLong(
+                index + MessageRecordLayout.TOTAL_SIZE,
+                pair(length, magic(fields.topicBytes().capacity())),
+                BIG_ENDIAN);
+        dst.putLong(index + MessageRecordLayout.QUEUE_ID, pair(fields.queueId(), fields.flag()), BIG_ENDIAN);
+        dst.putLong(index + MessageRecordLayout.QUEUE_OFFSET, 0);
+        dst.putLong(index + MessageRecordLayout.PHYSICAL_OFFSET, 0);
         dst.putInt(index + MessageRecordLayout.SYS_FLAG, sysFlag, BIG_ENDIAN);
         dst.putLong(index + MessageRecordLayout.BORN_TIMESTAMP, fields.bornTimestamp(), BIG_ENDIAN);
         fields.requiredBornHost().encode(dst, index + MessageRecordLayout.BORN_HOST);
+        dst.putLong(index + MessageRecordLayout.storeTimestamp(sysFlag), 0);
         fields.requiredStoreHost().encode(dst, index + MessageRecordLayout.storeHost(sysFlag));
         dst.putInt(index + MessageRecordLayout.reconsumeTimes(sysFlag), fields.reconsumeTimes(), BIG_ENDIAN);
         dst.putLong(
                 index + MessageRecordLayout.preparedTransactionOffset(sysFlag),
                 fields.preparedTransactionOffset(),
                 BIG_ENDIAN);
-        MessageRecordPlaceholders.fill(dst, index, 0, 0, 0);
         int bodyLengthAt = index + MessageRecordLayout.bodyLength(sysFlag);
         encodeVariableParts(fields, dst, bodyLengthAt);
         // Compute the checksum over the copied body: the copy is in the CPU cache, and our own buffer can be read in
         // place.
         int bodyCrc = checksum.of(dst, bodyLengthAt + Integer.BYTES, fields.bodyLength());
         dst.putInt(index + MessageRecordLayout.BODY_CRC, bodyCrc, BIG_ENDIAN);
-        return length;
+    }
+
+    /** Joins two adjacent fields, to write them at once. */
+    private static long pair(int first, int second) {
+        return ((long) first << Integer.SIZE) | Integer.toUnsignedLong(second);
     }
 
     private static void encodeVariableParts(MessageFields fields, MutableDirectBuffer dst, int bodyLengthAt) {

@@ -87,11 +87,12 @@ public final class MessageRecordLayout {
         return reconsumeTimes(sysFlag) + Integer.BYTES;
     }
 
-    static int bodyLength(int sysFlag) {
+    /** Returns the offset of the body length within a record with these flags. The body follows it. */
+    public static int bodyLength(int sysFlag) {
         return preparedTransactionOffset(sysFlag) + Long.BYTES;
     }
 
-    static int topicLengthBytes(int magic) {
+    public static int topicLengthBytes(int magic) {
         return magic == MAGIC_V2 ? Short.BYTES : Byte.BYTES;
     }
 }

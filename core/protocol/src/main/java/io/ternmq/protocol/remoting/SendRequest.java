@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class SendRequest {
+    /** A field of TernMQ's client: if present, the response need not list the messages' offset ids. */
+    public static final String WITHOUT_IDS = "noIds";
+
     private static final byte[] NO_BYTES = {};
     /** The long names, in the order of their one-letter names: index 0 is 'a'. */
     private static final String[] LONG_NAMES = {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects a message's key index hashes: one for its unique key and one per word of its {@code KEYS} property, scoped
@@ -29,11 +30,15 @@ public final class KeyHashes {
     private final long[] hashes = new long[COUNT_MAX];
     private int count;
     private long topicSeed;
+    private @Nullable String seededTopic;
 
     /** Starts a new message of the given topic. */
     public KeyHashes begin(String topic) {
         count = 0;
-        topicSeed = topicSeed(topic);
+        if (!topic.equals(seededTopic)) {
+            topicSeed = topicSeed(topic);
+            seededTopic = topic;
+        }
         return this;
     }
 
@@ -63,6 +68,9 @@ public final class KeyHashes {
 
     /** Returns a copy of the collected hashes. */
     public long[] toArray() {
+        if (count == 1) {
+            return new long[] {hashes[0]};
+        }
         return count == 0 ? NONE : Arrays.copyOf(hashes, count);
     }
 

@@ -19,6 +19,7 @@ public final class PropertiesText {
 
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
+    private static final byte[] ID_NAME = (PropertyNames.UNIQUE_KEY + NAME_END).getBytes(UTF_8);
     private static final int INITIAL_CAPACITY = 160;
     /** Leaves space for the properties that brokers add to delayed and retried messages. */
     private static final int BYTES_MAX = MessageRecordLayout.PROPERTIES_BYTES_MAX - 1024;
@@ -26,6 +27,39 @@ public final class PropertiesText {
     private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY);
 
     public PropertiesText() {}
+
+    /**
+     * Returns the message's system and user properties as UTF-8.
+     *
+     * @throws InvalidRequestException if a property is invalid, or if they are too long
+     */
+    public static byte[] encode(OutgoingMessage outgoing) {
+        if (!hasOnlyId(outgoing)) {
+            return new PropertiesText().add(outgoing).toBytes();
+        }
+        byte[] id = outgoing.id().getBytes(UTF_8);
+        byte[] bytes = new byte[ID_NAME.length + id.length + 1];
+        System.arraycopy(ID_NAME, 0, bytes, 0, ID_NAME.length);
+        System.arraycopy(id, 0, bytes, ID_NAME.length, id.length);
+        bytes[bytes.length - 1] = VALUE_END;
+        return bytes;
+    }
+
+    private static boolean hasOnlyId(OutgoingMessage outgoing) {
+        Message message = outgoing.message();
+        String id = outgoing.id();
+        return message.keys().isEmpty()
+                && message.properties().isEmpty()
+                && message.tag().isEmpty()
+                && message.orderingGroup().isEmpty()
+                && message.lane().isEmpty()
+                && message.priority() == 0
+                && !message.isDelayed()
+                && outgoing.reserved().isEmpty()
+                && !id.isEmpty()
+                && id.length() <= Message.ID_CHARS_MAX
+                && id.indexOf(VALUE_END) < 0;
+    }
 
     /**
      * Adds the message's system and user properties.

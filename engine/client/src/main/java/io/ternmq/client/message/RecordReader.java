@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ public final class RecordReader {
     private final String broker;
     private final boolean holdsOtherTopics;
     private @Nullable Partition partition;
+    private long sentMs;
+    private long storedMs;
     private Instant sentAt = Instant.EPOCH;
     private Instant storedAt = Instant.EPOCH;
 
@@ -65,15 +68,18 @@ public final class RecordReader {
         int at = 0;
         while (at < view.capacity()) {
             int length = recordLength(topic, view, at);
-            record.wrap(view, at, length);
-            String error = record.validate();
-            if (error != null) {
-                throw new UnavailableException("a message of " + topic + " is corrupt: " + error);
-            }
-            all.add(mapper.apply(record));
+            all.add(mapper.apply(validated(topic, record.wrap(view, at, length))));
             at += length;
         }
         return all;
+    }
+
+    private static MessageRecord validated(String topic, MessageRecord record) {
+        String error = record.validate();
+        if (error != null) {
+            throw new UnavailableException("a message of " + topic + " is corrupt: " + error);
+        }
+        return record;
     }
 
     private static int recordLength(String topic, UnsafeBuffer view, int at) {
@@ -88,28 +94,51 @@ public final class RecordReader {
 
     /** Decodes one validated record. */
     public StoredMessage message(MessageRecord record) {
-        byte[] properties = new byte[record.propertiesLength()];
-        record.buffer().getBytes(record.propertiesIndex(), properties);
-        byte[] stored = record.body();
-        byte[] body = Bodies.decompress(stored, record.sysFlag());
-        boolean isPacked = body == stored && (record.sysFlag() & SysFlag.COMPRESSED) != 0;
-        sentAt = reuse(sentAt, record.bornTimestamp());
-        storedAt = reuse(storedAt, record.storeTimestamp());
+        // One pass, because each of the record's accessors would find its field anew.
+        DirectBuffer buffer = record.buffer();
+        int start = record.recordIndex();
+        int sysFlag = record.sysFlag();
+        int at = start + MessageRecordLayout.bodyLength(sysFlag) + Integer.BYTES;
+        byte[] stored = new byte[buffer.getInt(at - Integer.BYTES, ByteOrder.BIG_ENDIAN)];
+        buffer.getBytes(at, stored);
+        at += stored.length + MessageRecordLayout.topicLengthBytes(record.magic());
+        int topicLength = Byte.toUnsignedInt(buffer.getByte(at - 1)); // at most 255, in a field of either size
+        String storedTopic = recordTopic.read(buffer, at, topicLength);
+        at += topicLength + Short.BYTES;
+        byte[] properties = new byte[start + record.totalSize() - at];
+        buffer.getBytes(at, properties);
+
+        boolean isCompressed = (sysFlag & SysFlag.COMPRESSED) != 0;
+        byte[] body = isCompressed ? Bodies.decompress(stored, sysFlag) : stored;
+        int queueId = record.queueId();
+        var details = new EncodedDetails(
+                broker,
+                storedTopic,
+                queueId,
+                record.position(),
+                properties,
+                isCompressed && body == stored,
+                record.storeHost());
+        readTimes(record);
         return new StoredMessage(
-                partition(originalTopic(record), record.queueId()),
+                partition(originalTopic(record), queueId),
                 record.queueOffset(),
                 body,
                 record.reconsumeTimes() + 1,
                 sentAt,
                 storedAt,
-                new EncodedDetails(
-                        broker,
-                        storedTopic(record),
-                        record.queueId(),
-                        record.position(),
-                        properties,
-                        isPacked,
-                        record.storeHost()));
+                details);
+    }
+
+    private void readTimes(MessageRecord record) {
+        long bornMs = record.bornTimestamp();
+        long storeMs = record.storeTimestamp();
+        if (bornMs != sentMs || storeMs != storedMs) {
+            sentMs = bornMs;
+            storedMs = storeMs;
+            sentAt = Instant.ofEpochMilli(bornMs);
+            storedAt = Instant.ofEpochMilli(storeMs);
+        }
     }
 
     /** Returns the record's own topic, which may be a retry topic. */
@@ -125,10 +154,6 @@ public final class RecordReader {
             value = scanner.nameIs(name) ? scanner.value() : value;
         }
         return value;
-    }
-
-    private static Instant reuse(Instant previous, long epochMs) {
-        return previous.toEpochMilli() == epochMs ? previous : Instant.ofEpochMilli(epochMs);
     }
 
     /**

@@ -25,7 +25,10 @@ import org.agrona.concurrent.NanoClock;
 /** Pulls messages by offset. Thread-safe. */
 public final class PullClient {
     /** The most messages that a TernMQ server returns for one pull. */
-    public static final int COUNT_MAX = 1_024;
+    public static final int COUNT_MAX = 4_096;
+
+    /** The most bytes that a TernMQ server returns for one pull, if asked to. */
+    private static final int BYTES_MAX = 512 * 1024;
 
     /** The maximum timeout of one long poll. */
     private static final long WAIT_MS_MAX = 20_000;
@@ -124,6 +127,7 @@ public final class PullClient {
                 .field("queueId", request.partition().id())
                 .field("queueOffset", request.offset())
                 .field("maxMsgNums", request.countMax())
+                .field("maxMsgBytes", BYTES_MAX)
                 .field("sysFlag", flags)
                 .field("commitOffset", 0)
                 .field("suspendTimeoutMillis", waitMs)

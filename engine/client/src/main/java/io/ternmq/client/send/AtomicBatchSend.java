@@ -1,7 +1,6 @@
 package io.ternmq.client.send;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
@@ -9,6 +8,7 @@ import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ final class AtomicBatchSend extends Request {
     @Override
     protected void write(RequestWriter out) {
         SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first)
-                .end(new BatchBodyWriter<>(messages, encoded -> encoded, bytes));
+                .end(new BatchBodyWriter(messages, bytes));
     }
 
     @Override
@@ -76,15 +76,14 @@ final class AtomicBatchSend extends Request {
         if (response == null) {
             return;
         }
-        TernMQException rejection = PendingSend.toException(description(), response, context, first);
-        if (rejection == null) {
+        if (response.code() == ResponseCode.SUCCESS) {
             try {
                 result.complete(receipts(StoredOffset.of(response, messages.size())));
             } catch (BadFieldException unreadable) {
                 fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             }
         } else {
-            fail(rejection);
+            fail(PendingSend.toException(description(), response, context, first));
         }
     }
 
@@ -92,9 +91,7 @@ final class AtomicBatchSend extends Request {
         List<SendReceipt> receipts = new ArrayList<>(messages.size());
         for (int i = 0; i < messages.size(); i++) {
             StoredOffset place = places.get(i);
-            Partition requested = first.partition();
-            Partition partition = new Partition(requested.topic(), requested.broker(), place.queueId());
-            receipts.add(new SendReceipt(messages.get(i).id(), partition, place.offset(), Optional.empty()));
+            receipts.add(messages.get(i).receipt(place.queueId(), place.offset(), Optional.empty()));
         }
         return receipts;
     }

@@ -2,39 +2,31 @@ package io.ternmq.client.send;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.client.wire.RequestWriter;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Function;
 
-/** Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}. */
-final class BatchBodyWriter<T> implements RequestWriter.Body {
-
-    private final List<T> all;
-    private final Function<T, WireMessage> draftOf;
-    private final int length;
-
-    BatchBodyWriter(List<T> all, Function<T, WireMessage> draftOf, int length) {
-        this.all = all;
-        this.draftOf = draftOf;
-        this.length = length;
-    }
-
-    @Override
-    public int length() {
-        return length;
-    }
+/**
+ * Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}.
+ *
+ * @param length the sum of their {@link WireMessage#batchedBytes}
+ */
+record BatchBodyWriter(List<WireMessage> messages, int length) implements RequestWriter.Body {
 
     @Override
     public void writeTo(ByteBuf out) {
-        for (int i = 0; i < all.size(); i++) {
-            WireMessage encoded = draftOf.apply(all.get(i));
-            out.writeInt(encoded.batchedBytes());
-            out.writeInt(0); // magic
-            out.writeInt(0); // checksum: computed by the broker
-            out.writeInt(0); // flag
-            out.writeInt(encoded.body().length);
-            out.writeBytes(encoded.body());
-            out.writeShort(encoded.properties().length);
-            out.writeBytes(encoded.properties());
+        ByteBuffer bytes = out.ensureWritable(length).nioBuffer(out.writerIndex(), length);
+        for (int i = 0; i < messages.size(); i++) {
+            write(messages.get(i), bytes);
         }
+        out.writerIndex(out.writerIndex() + length);
+    }
+
+    private static void write(WireMessage message, ByteBuffer out) {
+        out.putInt(message.batchedBytes())
+                .putLong(0) // magic, and the checksum, which the broker computes
+                .putLong(message.body().length) // a flag of 0, and the length
+                .put(message.body())
+                .putShort((short) message.properties().length)
+                .put(message.properties());
     }
 }

@@ -1,51 +1,113 @@
 package io.ternmq.client.send;
 
 import io.ternmq.OutcomeUnknownException;
+import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
+import io.ternmq.client.wire.RequestBatcher;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.SendListener;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Several sends to one partition, merged into one request. Each gets its own receipt; a failure applies to all. */
-final class BatchSend extends Request {
+/**
+ * Sends to one partition that share a request. Each gets its own receipt; a failure applies to all.
+ *
+ * <p>Senders append under the lock of the {@link SendAccumulator} until the batch is sealed. To its connection, the
+ * batch is one request of the first message's size. It reserves and releases the capacity of the others itself.
+ */
+final class BatchSend extends Request implements RequestBatcher {
 
-    private final List<SingleSend> all;
-    private final SingleSend first;
-    private final int bytes;
+    /** Well below the broker's limit, so that one batch does not delay other requests. */
+    static final int BYTES_MAX = 256 * 1024;
 
-    BatchSend(List<SingleSend> all, int bytes) {
-        this.all = all;
-        this.first = all.get(0);
-        this.bytes = bytes;
+    static final int COUNT_MAX = 1_024;
+
+    private final SendAccumulator accumulator;
+    private final ServerConnection connection;
+    private final WireMessage first;
+    private final List<WireMessage> messages = new ArrayList<>();
+    private final List<SendListener<SendReceipt>> listeners = new ArrayList<>();
+    private int bytes;
+    private int appendedHeldBytes;
+
+    BatchSend(
+            SendAccumulator accumulator,
+            ServerConnection connection,
+            WireMessage first,
+            SendListener<SendReceipt> listener) {
+        this.accumulator = accumulator;
+        this.connection = connection;
+        this.first = first;
+        append(first, listener);
+    }
+
+    /** Returns false if the message needs a new batch, or if the connection would reject it. */
+    boolean tryAppend(ServerConnection to, WireMessage message, SendListener<SendReceipt> listener) {
+        if (messages.size() == COUNT_MAX
+                || bytes + message.batchedBytes() > BYTES_MAX
+                || message.sysFlag() != first.sysFlag()
+                || !connection.equals(to)
+                || !connection.reserve(message.heldBytes())) {
+            return false;
+        }
+        appendedHeldBytes += message.heldBytes();
+        append(message, listener);
+        return true;
+    }
+
+    private void append(WireMessage message, SendListener<SendReceipt> listener) {
+        messages.add(message);
+        listeners.add(listener);
+        bytes += message.batchedBytes();
+    }
+
+    ServerConnection connection() {
+        return connection;
+    }
+
+    @Override
+    protected Object batchKey() {
+        return first.partition();
+    }
+
+    @Override
+    protected RequestBatcher newBatch() {
+        return this;
+    }
+
+    @Override
+    public boolean add(Request next) {
+        return false;
+    }
+
+    @Override
+    public Request close() {
+        accumulator.seal(first.partition(), this);
+        return this;
     }
 
     @Override
     protected String description() {
-        return "send " + all.size() + " messages to " + first.encoded().partition();
+        return (messages.size() == 1 ? "send to " : "send " + messages.size() + " messages to ") + first.partition();
     }
 
     @Override
     protected int heldBytes() {
-        int sum = 0;
-        for (int i = 0; i < all.size(); i++) {
-            sum += all.get(i).heldBytes();
-        }
-        return sum;
-    }
-
-    @Override
-    protected int count() {
-        return all.size();
+        return first.heldBytes();
     }
 
     @Override
     protected long timeoutMs() {
-        return first.timeoutMs();
+        return accumulator.context().timeoutMs();
     }
 
     @Override
@@ -55,8 +117,13 @@ final class BatchSend extends Request {
 
     @Override
     protected void write(RequestWriter out) {
-        SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, first.context(), first.encoded())
-                .end(new BatchBodyWriter<>(all, SingleSend::encoded, bytes));
+        if (messages.size() == 1) {
+            SendFields.write(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first)
+                    .end(first.body());
+        } else {
+            SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, accumulator.context(), first)
+                    .end(new BatchBodyWriter(messages, bytes));
+        }
     }
 
     @Override
@@ -64,27 +131,46 @@ final class BatchSend extends Request {
         if (response == null) {
             return;
         }
-        TernMQException rejection = PendingSend.toException(description(), response, first.context(), first.encoded());
-        if (rejection != null) {
-            fail(rejection);
+        if (response.code() != ResponseCode.SUCCESS) {
+            fail(PendingSend.toException(description(), response, accumulator.context(), first));
             return;
         }
         List<StoredOffset> places;
         try {
-            places = StoredOffset.of(response, all.size());
+            places = StoredOffset.of(response, messages.size());
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
         }
-        for (int i = 0; i < all.size(); i++) {
-            all.get(i).stored(places.get(i));
+        Optional<String> recallHandle = Optional.ofNullable(response.get("recallHandle"));
+        releaseAppended();
+        complete(places, recallHandle);
+    }
+
+    private void complete(List<StoredOffset> places, Optional<String> recallHandle) {
+        List<Runnable> tasks = new ArrayList<>(places.size());
+        for (int i = 0; i < places.size(); i++) {
+            StoredOffset place = places.get(i);
+            SendReceipt receipt = messages.get(i).receipt(place.queueId(), place.offset(), recallHandle);
+            Runnable task = listeners.get(i).onStored(receipt);
+            if (task != null) {
+                tasks.add(task);
+            }
+        }
+        if (!tasks.isEmpty()) {
+            accumulator.runCallbacks(tasks);
         }
     }
 
     @Override
     protected void fail(TernMQException failure) {
-        for (int i = 0; i < all.size(); i++) {
-            all.get(i).fail(failure);
-        }
+        accumulator.seal(first.partition(), this);
+        releaseAppended();
+        accumulator.context().invalidateIfUnreachable(first.partition(), failure);
+        listeners.forEach(listener -> listener.onComplete(null, failure));
+    }
+
+    private void releaseAppended() {
+        connection.release(messages.size() - 1, appendedHeldBytes);
     }
 }

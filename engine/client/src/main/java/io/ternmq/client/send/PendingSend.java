@@ -1,7 +1,6 @@
 package io.ternmq.client.send;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The request that sends one message. */
 abstract class PendingSend extends Request {
-
-    private static final int HELD_FIXED_BYTES = 256;
 
     private final SendContext context;
     private final WireMessage encoded;
@@ -48,7 +45,7 @@ abstract class PendingSend extends Request {
 
     @Override
     protected final int heldBytes() {
-        return HELD_FIXED_BYTES + encoded.bytes();
+        return encoded.heldBytes();
     }
 
     @Override
@@ -74,11 +71,10 @@ abstract class PendingSend extends Request {
     @Override
     protected final void onResponse(@Nullable RemotingFrame response) {
         if (response != null) {
-            TernMQException rejection = toException(description(), response, context, encoded);
-            if (rejection == null) {
+            if (response.code() == ResponseCode.SUCCESS) {
                 accepted(response);
             } else {
-                fail(rejection);
+                fail(toException(description(), response, context, encoded));
             }
         }
     }
@@ -86,20 +82,15 @@ abstract class PendingSend extends Request {
     private void accepted(RemotingFrame response) {
         SendReceipt receipt;
         try {
-            receipt =
-                    receipt(response.getInt("queueId"), response.getLong("queueOffset"), response.get("recallHandle"));
+            receipt = encoded.receipt(
+                    response.getInt("queueId"),
+                    response.getLong("queueOffset"),
+                    Optional.ofNullable(response.get("recallHandle")));
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
         }
         onStored(receipt, response);
-    }
-
-    final SendReceipt receipt(int queueId, long offset, @Nullable String recallHandle) {
-        Partition requested = encoded.partition();
-        Partition partition =
-                queueId == requested.id() ? requested : new Partition(requested.topic(), requested.broker(), queueId);
-        return new SendReceipt(encoded.id(), partition, offset, Optional.ofNullable(recallHandle));
     }
 
     @Override
@@ -108,14 +99,9 @@ abstract class PendingSend extends Request {
         onFailure(failure);
     }
 
-    /**
-     * Maps a response to an exception, or to null on success. Invalidates the route if the error suggests that it is
-     * stale.
-     */
-    static @Nullable TernMQException toException(
-            String what, RemotingFrame response, SendContext context, WireMessage encoded) {
+    /** Maps an error response to an exception. Invalidates the route if the error suggests that it is stale. */
+    static TernMQException toException(String what, RemotingFrame response, SendContext context, WireMessage encoded) {
         return switch (response.code()) {
-            case ResponseCode.SUCCESS -> null;
             case ResponseCode.TOPIC_NOT_EXIST,
                     ResponseCode.NO_PERMISSION,
                     ResponseCode.INVALID_PARAMETER,

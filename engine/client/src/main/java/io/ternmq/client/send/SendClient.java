@@ -6,14 +6,17 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.PropertiesText;
+import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.SendListener;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +30,15 @@ public final class SendClient {
     private final Bodies bodies;
     private final EpochClock clock;
     private final TopicCreationGate topicCreationGate;
+    private final SendAccumulator accumulator;
 
     public SendClient(SendContext context, Bodies bodies, EpochClock clock) {
+        this(context, bodies, clock, tasks -> tasks.forEach(Runnable::run));
+    }
+
+    /** @param callbacks runs the tasks that {@link SendListener#onStored} returns, in order */
+    public SendClient(SendContext context, Bodies bodies, EpochClock clock, Consumer<List<Runnable>> callbacks) {
+        this.accumulator = new SendAccumulator(context, clock, callbacks);
         this.context = context;
         this.bodies = bodies;
         this.clock = clock;
@@ -40,28 +50,56 @@ public final class SendClient {
         return send(partition, message, Map.of());
     }
 
+    /**
+     * Like {@link #send(Partition, OutgoingMessage)}, but needs no future.
+     *
+     * @throws TernMQException if the message is invalid or its broker unknown; the listener is then not notified
+     */
+    public void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
+        if (mayShareRequest(message) && topicCreationGate.isOpen(partition.topic())) {
+            accumulator.add(
+                    connection(partition), encode(partition, message, PropertiesText.encode(message), 0), listener);
+        } else {
+            var unused = send(partition, message).whenComplete(listener::onComplete);
+        }
+    }
+
+    private static boolean mayShareRequest(OutgoingMessage message) {
+        return !message.message().isDelayed() && message.message().priority() == 0;
+    }
+
     /** Sends a message with additional system properties. */
     public CompletableFuture<SendReceipt> send(
             Partition partition, OutgoingMessage message, Map<String, String> reserved) {
         try {
-            boolean mayBeBatched = reserved.isEmpty()
-                    && !message.message().isDelayed()
-                    && message.message().priority() == 0;
-            SingleSend send = new SingleSend(context, encode(partition, message, reserved), mayBeBatched);
-            ServerConnection serverConnection = connection(partition);
-            topicCreationGate.submit(partition.topic(), () -> serverConnection.submit(send), send.result());
-            return send.result();
+            WireMessage encoded = encode(partition, message, reserved);
+            ServerConnection connection = connection(partition);
+            var result = new CompletableFuture<SendReceipt>();
+            Runnable send = reserved.isEmpty() && mayShareRequest(message)
+                    ? () -> accumulator.add(connection, encoded, completing(result))
+                    : () -> accumulator.submitAlone(connection, partition, new SingleSend(context, encoded, result));
+            topicCreationGate.submit(partition.topic(), send, result);
+            return result;
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
+    }
+
+    private static SendListener<SendReceipt> completing(CompletableFuture<SendReceipt> result) {
+        return (receipt, failure) -> {
+            if (failure == null) {
+                result.complete(receipt);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        };
     }
 
     /** Sends an already encoded message, without batching. */
     public CompletableFuture<RawSendResult> send(WireMessage encoded) {
         try {
             RawSend send = new RawSend(context, encoded);
-            ServerConnection serverConnection = connection(encoded.partition());
-            topicCreationGate.submit(encoded.partition().topic(), () -> serverConnection.submit(send), send.result());
+            submitAlone(encoded.partition(), send, send.result());
             return send.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
@@ -85,8 +123,7 @@ public final class SendClient {
                 throw new InvalidRequestException("batch: " + batch.bytes() + " bytes (expected: at most "
                         + MessageRecordLayout.BODY_BYTES_MAX + ")");
             }
-            ServerConnection serverConnection = connection(partition);
-            topicCreationGate.submit(partition.topic(), () -> serverConnection.submit(batch), batch.result());
+            submitAlone(partition, batch, batch.result());
             return batch.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
@@ -97,7 +134,7 @@ public final class SendClient {
     public void sendOneWay(Partition partition, OutgoingMessage message) {
         WireMessage encoded = encode(partition, message, Map.of());
         try {
-            connection(partition).submit(new OneWaySend(context, encoded));
+            accumulator.submitAlone(connection(partition), partition, new OneWaySend(context, encoded));
         } catch (TernMQException unreachable) {
             LOG.debug("Dropped a one-way message", unreachable);
         }
@@ -115,11 +152,17 @@ public final class SendClient {
                     Map.of(PropertyNames.TRANSACTION_PREPARED, "true", PropertyNames.PRODUCER_GROUP, group);
             SendContext ofGroup = new SendContext(group, context.timeoutMs(), context.routes());
             HalfSend send = new HalfSend(ofGroup, encode(partition, message, reserved));
-            connection(partition).submit(send);
+            accumulator.submitAlone(connection(partition), partition, send);
             return send.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
+    }
+
+    private void submitAlone(Partition partition, Request request, CompletableFuture<?> result) {
+        ServerConnection connection = connection(partition);
+        topicCreationGate.submit(
+                partition.topic(), () -> accumulator.submitAlone(connection, partition, request), result);
     }
 
     private ServerConnection connection(Partition partition) {
@@ -129,9 +172,12 @@ public final class SendClient {
     private WireMessage encode(Partition partition, OutgoingMessage message, Map<String, String> reserved) {
         PropertiesText properties = new PropertiesText().add(message);
         reserved.forEach(properties::put);
+        return encode(partition, message, properties.toBytes(), clock.time());
+    }
+
+    private WireMessage encode(Partition partition, OutgoingMessage message, byte[] properties, long bornMs) {
         Bodies.Encoded body = bodies.encode(message.body());
-        return new WireMessage(
-                partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
+        return new WireMessage(partition, message.id(), properties, body.bytes(), 0, body.sysFlag(), bornMs);
     }
 
     /**
@@ -139,7 +185,7 @@ public final class SendClient {
      * messages.
      */
     private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
-        byte[] properties = new PropertiesText().add(message).toBytes();
+        byte[] properties = PropertiesText.encode(message);
         return new WireMessage(partition, message.id(), properties, message.body(), 0, 0, clock.time());
     }
 

@@ -2,6 +2,7 @@ package io.ternmq.client.send;
 
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.protocol.remoting.SendRequest;
 
 /** Writes the header of a send request: single-letter fields in RocketMQ's order. */
 final class SendFields {
@@ -14,9 +15,9 @@ final class SendFields {
         return write(out, code, context, encoded, encoded.properties());
     }
 
-    /** The header of a batch carries no properties. */
+    /** The header of a batch carries no properties. Receipts do not need the ids that the response would list. */
     static RequestWriter writeBatch(RequestWriter out, int code, SendContext context, WireMessage first) {
-        return write(out, code, context, first, NONE).field("m", "true");
+        return write(out, code, context, first, NONE).field("m", "true").field(SendRequest.WITHOUT_IDS, "true");
     }
 
     private static RequestWriter write(

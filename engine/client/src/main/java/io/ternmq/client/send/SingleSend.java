@@ -1,32 +1,18 @@
 package io.ternmq.client.send;
 
-import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
-import io.ternmq.client.wire.RequestBatcher;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
-/** Sends one normal or delayed message. */
+/** Sends a message that cannot share a request, such as a delayed one. */
 final class SingleSend extends PendingSend {
 
-    private final boolean mayBeBatched;
-    private final CompletableFuture<SendReceipt> result = new CompletableFuture<>();
+    private final CompletableFuture<SendReceipt> result;
 
-    /** @param mayBeBatched whether it may be merged with other sends to the same partition */
-    SingleSend(SendContext context, WireMessage encoded, boolean mayBeBatched) {
+    SingleSend(SendContext context, WireMessage encoded, CompletableFuture<SendReceipt> result) {
         super(context, encoded);
-        this.mayBeBatched = mayBeBatched;
-    }
-
-    CompletableFuture<SendReceipt> result() {
-        return result;
-    }
-
-    void stored(StoredOffset place) {
-        result.complete(receipt(place.queueId(), place.offset(), null));
+        this.result = result;
     }
 
     @Override
@@ -37,19 +23,5 @@ final class SingleSend extends PendingSend {
     @Override
     void onFailure(TernMQException failure) {
         result.completeExceptionally(failure);
-    }
-
-    @Override
-    protected @Nullable Object batchKey() {
-        return mayBeBatched ? partition() : null;
-    }
-
-    @Override
-    protected RequestBatcher newBatch() {
-        return new SendBatcher(this);
-    }
-
-    private Partition partition() {
-        return encoded().partition();
     }
 }

@@ -32,11 +32,16 @@ final class TopicCreationGate {
      * @throws BusyException if too many sends are queued
      */
     void submit(String topic, Runnable send, CompletableFuture<?> result) {
-        if (waiting.isEmpty() && !routeCache.isAssumed(topic)) {
+        if (isOpen(topic)) {
             send.run();
         } else {
             submitInOrder(topic, send, result);
         }
+    }
+
+    /** Returns whether a send to the topic may be submitted directly. */
+    boolean isOpen(String topic) {
+        return waiting.isEmpty() && !routeCache.isAssumed(topic);
     }
 
     private void submitInOrder(String topic, Runnable send, CompletableFuture<?> result) {

@@ -1,6 +1,8 @@
 package io.ternmq.client.send;
 
 import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import java.util.Optional;
 
 /**
  * A message encoded for sending.
@@ -19,12 +21,29 @@ public record WireMessage(
     /** The size of a batch entry without its properties and body. */
     static final int BATCHED_FIXED_BYTES = 5 * Integer.BYTES + Short.BYTES;
 
+    /** The memory that a pending send holds besides its properties and body. */
+    private static final int HELD_FIXED_BYTES = 256;
+
+    int heldBytes() {
+        return HELD_FIXED_BYTES + bytes();
+    }
+
+    SendReceipt receipt(int queueId, long offset, Optional<String> recallHandle) {
+        Partition stored =
+                queueId == partition.id() ? partition : new Partition(partition.topic(), partition.broker(), queueId);
+        return new SendReceipt(id, stored, offset, recallHandle);
+    }
+
     int bytes() {
         return properties.length + body.length;
     }
 
     int batchedBytes() {
         return BATCHED_FIXED_BYTES + bytes();
+    }
+
+    WireMessage bornAt(long epochMs) {
+        return new WireMessage(partition, id, properties, body, flag, sysFlag, epochMs);
     }
 
     WireMessage withSysFlag(int bits) {

@@ -3,10 +3,12 @@ package io.ternmq.client.wire;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.Credentials;
 import io.ternmq.engine.Wakeups;
@@ -31,6 +33,9 @@ final class ConnectionContext {
      * queue, where they count towards the connection's limits on requests and bytes.
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
+
+    /** Netty's default of at most 64 KiB a read would assemble a large response from many copies. */
+    private static final RecvByteBufAllocator READ_SIZES = new AdaptiveRecvByteBufAllocator(64, 2 * 1024, 1024 * 1024);
 
     private final Transport transport;
     private final ConnectionSettings settings;
@@ -81,6 +86,7 @@ final class ConnectionContext {
         return credentials.map(RequestSigner::new).orElse(null);
     }
 
+    @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the option
     Bootstrap bootstrap(EventLoop loop, ConnectionHandler handler, HostPort address) {
         return new Bootstrap()
                 .group(loop)
@@ -88,6 +94,7 @@ final class ConnectionContext {
                 .resolver(resolver)
                 .option(ChannelOption.ALLOCATOR, transport.allocator())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .option(ChannelOption.RCVBUF_ALLOCATOR, READ_SIZES)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits().connectTimeoutMs())

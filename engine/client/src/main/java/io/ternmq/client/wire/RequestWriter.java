@@ -18,6 +18,7 @@ public final class RequestWriter {
 
     private static final byte[] NO_BODY = {};
     private static final int BUFFER_BYTES = 16 * 1024;
+    private static final int SPARE_BYTES_MAX = 64 * 1024;
 
     private final ByteBufAllocator allocator;
     private final @Nullable RequestSigner signer;
@@ -108,7 +109,7 @@ public final class RequestWriter {
         if (signer != null) {
             sign(signer, body);
         }
-        ByteBuf out = ensureBuffer();
+        ByteBuf out = ensureBuffer(body.length);
         encoder.end(out, body.length);
         out.writeBytes(body);
     }
@@ -122,8 +123,8 @@ public final class RequestWriter {
             end(bytes);
             return;
         }
-        ByteBuf out = ensureBuffer();
         int length = body.length();
+        ByteBuf out = ensureBuffer(length);
         encoder.end(out, length);
         out.ensureWritable(length);
         body.writeTo(out);
@@ -154,10 +155,12 @@ public final class RequestWriter {
         encoder.field(RequestSigner.SIGNATURE, by.signature(signed.values(), body));
     }
 
-    private ByteBuf ensureBuffer() {
+    /** A buffer for a large body has room for the next one too, since growing would copy it. */
+    private ByteBuf ensureBuffer(int bodyBytes) {
         ByteBuf out = buffer;
         if (out == null) {
-            out = allocator.directBuffer(BUFFER_BYTES);
+            out = allocator.directBuffer(BUFFER_BYTES
+                    + (bodyBytes < BUFFER_BYTES / 2 ? 0 : bodyBytes + Math.min(bodyBytes, SPARE_BYTES_MAX)));
             buffer = out;
         }
         return out;

@@ -86,6 +86,7 @@ public final class ServerConnection {
     private int lingeringBatchesInFlight;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
+    private volatile boolean isFlushRequested;
     private boolean ending;
     private @Nullable Channel channel;
     private boolean connecting;
@@ -130,16 +131,33 @@ public final class ServerConnection {
                             + context.limits().requestBytesMax() + " bytes)"));
         } else {
             outbox.add(request);
-            if (drainScheduled.compareAndSet(false, true)) {
-                context.execute(loop, this::drain, () -> failOutbox(this::closedFailure));
-            }
+            requestDrain();
         }
     }
 
+    private void requestDrain() {
+        if (drainScheduled.compareAndSet(false, true)) {
+            context.execute(loop, this::drain, () -> failOutbox(this::closedFailure));
+        }
+    }
+
+    /** Writes the batches that are held back, however many are in flight. Any thread. */
+    public void flushSoon() {
+        isFlushRequested = true;
+        requestDrain();
+    }
+
+    /** Releases the capacity that a batch has {@linkplain #reserve reserved} for itself. Any thread. */
+    public void release(int count, int bytes) {
+        heldRequests.addAndGet(-count);
+        heldBytes.addAndGet(-bytes);
+    }
+
     /**
-     * Reserves in-flight capacity. A request larger than the byte limit is accepted if no other bytes are reserved.
+     * Reserves in-flight capacity for one request; needed only for a request that joins a batch after its submission.
+     * A request larger than the byte limit is accepted if no other bytes are reserved. Any thread.
      */
-    private boolean reserve(int bytes) {
+    public boolean reserve(int bytes) {
         if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {
             heldRequests.decrementAndGet();
             return false;
@@ -214,7 +232,8 @@ public final class ServerConnection {
     /** Writes the pending batches, except those that are held back because too many batches are in flight. */
     private void writeBatches(Channel open, long nowMs) {
         boolean isEnough = batchedRequests >= BATCH_FLUSH_REQUESTS || batchedBytes >= BATCH_FLUSH_BYTES || closed;
-        boolean mayWrite = isEnough || batchesInFlight < BATCHES_IN_FLIGHT_MAX;
+        boolean isFlushing = isFlushRequested;
+        boolean mayWrite = isEnough || isFlushing || batchesInFlight < BATCHES_IN_FLIGHT_MAX;
         boolean mayWriteLingering = isEnough || lingeringBatchesInFlight < LINGERING_BATCHES_IN_FLIGHT_MAX;
         Iterator<RequestBatcher> pending = batches.values().iterator();
         while (pending.hasNext() && open.isWritable()) {
@@ -223,6 +242,9 @@ public final class ServerConnection {
                 pending.remove();
                 writeBatch(open, batch, nowMs);
             }
+        }
+        if (isFlushing && !pending.hasNext()) {
+            isFlushRequested = false;
         }
     }
 
@@ -615,8 +637,7 @@ public final class ServerConnection {
             request.sourceBatch(null);
             countInFlight(batch, -1);
         }
-        heldRequests.addAndGet(-request.count());
-        heldBytes.addAndGet(-request.heldBytes());
+        release(request.count(), request.heldBytes());
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
+import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps an engine that uses the {@linkplain NameEscaping stored form} of topic and group names. Escapes the names in
@@ -47,7 +49,11 @@ import java.util.function.Function;
 public final class EscapingEngine implements Engine {
     private static final String RETRY_PREFIX = "%RETRY%";
 
+    private static final int PLAIN_TOPIC_SLOTS = 64;
+
     private final Engine engine;
+    /** Saves scanning a name at each send. Races are harmless, since strings are immutable. */
+    private final @Nullable String[] plainTopics = new String[PLAIN_TOPIC_SLOTS];
 
     /**
      * The subscribed topics that the application spelled in the stored form. Their retried messages use that spelling
@@ -79,6 +85,19 @@ public final class EscapingEngine implements Engine {
                 : map(result, value -> convert.apply(new Spelling(Map.of(storedTopic, topic)), value));
     }
 
+    /** Returns whether a topic is stored and shown as it is written. */
+    private boolean isPlain(String topic) {
+        int slot = topic.hashCode() & (plainTopics.length - 1);
+        if (topic.equals(plainTopics[slot])) {
+            return true;
+        }
+        boolean isPlain = Spelling.isPlain(escape(topic));
+        if (isPlain) {
+            plainTopics[slot] = topic;
+        }
+        return isPlain;
+    }
+
     private static OutgoingMessage addressed(Partition stored, OutgoingMessage out) {
         return out.message().topic().equals(stored.topic())
                 ? out
@@ -87,6 +106,9 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
+        if (isPlain(topic)) {
+            return engine.writable(topic);
+        }
         String stored = escape(topic);
         return shown(engine.writable(stored), topic, stored, Spelling::shown);
     }
@@ -101,6 +123,15 @@ public final class EscapingEngine implements Engine {
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
         Partition to = stored(partition);
         return shown(engine.send(to, addressed(to, message)), partition.topic(), to.topic(), Spelling::shown);
+    }
+
+    @Override
+    public void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
+        if (isPlain(partition.topic())) {
+            engine.submit(partition, addressed(partition, message), listener);
+        } else {
+            Engine.super.submit(partition, message, listener);
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
@@ -101,9 +102,10 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         refreshPartitions();
         Duration left = awaitTopic(wait);
         List<ReceivedMessage> messages = new ArrayList<>();
-        List<Partition> active = next.keySet().stream()
-                .filter(partition -> !paused.contains(partition))
-                .toList();
+        List<Partition> active = new ArrayList<>(next.keySet());
+        if (!paused.isEmpty()) {
+            active.removeAll(paused);
+        }
         for (int i = 0; i < active.size() && messages.size() < countMax; i++) {
             Partition partition = active.get((turn + i) % active.size());
             if (!readNow(partition, countMax, messages)) {
@@ -200,7 +202,10 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     private void collect(Partition partition, ReadResponse response, List<ReceivedMessage> messages) {
-        response.messages().forEach(message -> messages.add(new EngineReceivedMessage(message, converters)));
+        List<StoredMessage> received = response.messages();
+        for (int i = 0; i < received.size(); i++) {
+            messages.add(new EngineReceivedMessage(received.get(i), converters));
+        }
         move(partition, response.nextOffset());
     }
 

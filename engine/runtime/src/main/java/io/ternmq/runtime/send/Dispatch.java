@@ -1,6 +1,7 @@
 package io.ternmq.runtime.send;
 
 import io.ternmq.Partition;
+import io.ternmq.engine.SendListener;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,4 +13,9 @@ import java.util.concurrent.CompletableFuture;
 public interface Dispatch<T> {
 
     CompletableFuture<T> to(Partition partition);
+
+    /** Runs the operation, and either throws or notifies the listener. */
+    default void to(Partition partition, SendListener<T> listener) {
+        var unused = to(partition).whenComplete(listener::onComplete);
+    }
 }

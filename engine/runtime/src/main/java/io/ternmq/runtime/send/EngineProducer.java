@@ -10,6 +10,7 @@ import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -98,7 +99,7 @@ public final class EngineProducer implements Producer {
             OutgoingMessage out = messagePreparer.of(message, plan);
             return resource != null
                     ? CompletableFuture.completedFuture(sendInTransaction(out, resource))
-                    : interceptors.observe(attempts(out).start(), List.of(out), EngineProducer::itself);
+                    : interceptors.observe(attempts(out).start(), out);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
@@ -113,7 +114,19 @@ public final class EngineProducer implements Producer {
     }
 
     private SendAttempts<SendReceipt> attempts(OutgoingMessage out) {
-        return new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.send(partition, out));
+        return new SendAttempts<>(sendGate, plan, out.message(), new SingleDispatch(engine, out));
+    }
+
+    private record SingleDispatch(Engine engine, OutgoingMessage out) implements Dispatch<SendReceipt> {
+        @Override
+        public CompletableFuture<SendReceipt> to(Partition partition) {
+            return engine.send(partition, out);
+        }
+
+        @Override
+        public void to(Partition partition, SendListener<SendReceipt> listener) {
+            engine.submit(partition, out, listener);
+        }
     }
 
     @Override

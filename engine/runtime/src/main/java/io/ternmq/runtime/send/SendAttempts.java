@@ -6,13 +6,13 @@ import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.SendListener;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the result type
  */
-public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable {
+public final class SendAttempts<T> implements SendListener<T>, Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SendAttempts.class);
 
@@ -53,6 +53,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     private long attemptNanos;
     private int attempt;
     private boolean isBlocking;
+    private boolean usesCallbacks = true;
     private boolean blocksClose = true;
 
     public SendAttempts(SendGate sendGate, SendPlan plan, Message message, Dispatch<T> dispatch) {
@@ -77,9 +78,12 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     public CompletableFuture<T> start() {
         begin();
         try {
-            sendGate.enter(message.topic(), this::tryWith);
+            CompletableFuture<List<Partition>> writable = sendGate.enter(message.topic(), this);
+            if (writable != null) {
+                tryWith(writable);
+            }
         } catch (TernMQException e) { // too many queued sends, or the instance is closed
-            accept(null, e);
+            onComplete(null, e);
         }
         return result;
     }
@@ -93,6 +97,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     /** Starts a one-way send, whose steps run on whichever thread completes the attempt. */
     CompletableFuture<T> startOneWay() {
         steps = Runnable::run;
+        usesCallbacks = false;
         return start();
     }
 
@@ -104,6 +109,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     public T startAndWait(Duration timeout) {
         WaitingCaller caller = new WaitingCaller(sendGate.wakeups());
         steps = caller;
+        usesCallbacks = false;
         isBlocking = true;
         CompletableFuture<T> unused = start();
         try {
@@ -134,7 +140,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         tryWith(engine.writable(message.topic()));
     }
 
-    private void tryWith(CompletableFuture<List<Partition>> writable) {
+    void tryWith(CompletableFuture<List<Partition>> writable) {
         if (writable.isDone() && !writable.isCompletedExceptionally()) {
             sendToOneOf(writable.join());
         } else {
@@ -142,7 +148,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
                 if (cause == null) {
                     sendToOneOf(partitions);
                 } else {
-                    accept(null, cause);
+                    onComplete(null, cause);
                 }
             });
         }
@@ -153,11 +159,11 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
             Partition partition = selected(partitions);
             chosen = partition;
             attempt++;
-            attemptNanos = engine.nanoTime();
-            CompletableFuture<T> unused = dispatch.to(partition).whenComplete(this);
+            attemptNanos = plan.observesAttempts() ? engine.nanoTime() : 0;
+            dispatch.to(partition, this);
         } catch (RuntimeException
                 | Error e) { // the application's selector must not block the sends queued behind this one
-            accept(null, e);
+            onComplete(null, e);
         }
     }
 
@@ -178,27 +184,44 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
 
     /** Called when an attempt completes, possibly on an engine thread. */
     @Override
-    public void accept(@Nullable T value, @Nullable Throwable cause) {
+    public void onComplete(@Nullable T value, @Nullable Throwable cause) {
+        end(value, cause);
+        steps.execute(this);
+    }
+
+    @Override
+    public @Nullable Runnable onStored(T value) {
+        end(value, null);
+        if (usesCallbacks) {
+            return this;
+        }
+        steps.execute(this);
+        return null;
+    }
+
+    private void end(@Nullable T value, @Nullable Throwable cause) {
         if (blocksClose) {
             sendGate.attemptEnds();
         }
         outcome = value;
         failure = cause;
-        steps.execute(this);
     }
 
     /** Completes the send or schedules a retry. */
     @Override
     public void run() {
         Partition partition = chosen;
-        if (partition != null) {
+        if (partition != null && plan.observesAttempts()) {
             notifySelector(partition);
         }
         if (failure == null) {
             result.complete(outcome);
-            return;
+        } else {
+            retryOrFail(partition, Awaiting.cause(failure));
         }
-        Throwable cause = Awaiting.cause(failure);
+    }
+
+    private void retryOrFail(@Nullable Partition partition, Throwable cause) {
         Duration backOff = partition == null ? LOOKUP_BACK_OFF : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff) && !wouldReorder()) {
             exclude(partition);

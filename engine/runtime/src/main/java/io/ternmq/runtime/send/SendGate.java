@@ -58,23 +58,28 @@ public final class SendGate {
     }
 
     /**
-     * Runs a send once the topic's partitions are known and earlier queued sends have run.
+     * Admits a send. If it has to wait for the topic's partitions or for earlier sends, it is queued and resumed later.
      *
-     * @param send receives the completed lookup
+     * @return the completed lookup, or null if the send was queued
      * @throws BusyException if too many sends are queued
      * @throws ClosedException if the instance is closed
      */
-    void enter(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
+    @Nullable
+    CompletableFuture<List<Partition>> enter(String topic, SendAttempts<?> send) {
         if (closed) {
             throw new ClosedException("cannot send to '" + topic + "': the queue is closed");
         }
         if (isEmpty) {
             CompletableFuture<List<Partition>> writable = engine.writable(topic);
             if (writable.isDone()) {
-                send.accept(writable);
-                return;
+                return writable;
             }
         }
+        await(topic, send::tryWith);
+        return null;
+    }
+
+    private void await(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
         if (enqueue(topic, send)) {
             CompletableFuture<List<Partition>> writable = engine.writable(topic);
             CompletableFuture<List<Partition>> unused =

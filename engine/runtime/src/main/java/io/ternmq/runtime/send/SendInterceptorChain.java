@@ -56,6 +56,10 @@ final class SendInterceptorChain {
                 : sent.whenComplete((result, failure) -> onComplete(messages, result, failure, receipts));
     }
 
+    CompletableFuture<SendReceipt> observe(CompletableFuture<SendReceipt> sent, OutgoingMessage message) {
+        return interceptors.isEmpty() ? sent : observe(sent, List.of(message), (receipt, index) -> receipt);
+    }
+
     /** Reports a one-way send: inline if it is already complete, otherwise on the executor. */
     <T> void observe(
             CompletableFuture<T> sent, List<OutgoingMessage> messages, Receipts<T> receipts, Executor executor) {

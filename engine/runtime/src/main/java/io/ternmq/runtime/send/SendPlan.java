@@ -27,6 +27,14 @@ public record SendPlan(
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
     static final int ATTEMPTS = 3;
 
+    private static final Class<?> DEFAULT_SELECTOR =
+            QueueSelectors.byKeyOrInTurn().getClass();
+
+    /** The default selector ignores outcomes, so its sends are not timed. */
+    boolean observesAttempts() {
+        return selector.getClass() != DEFAULT_SELECTOR;
+    }
+
     public static SendPlan of(List<SendInterceptor> interceptors) {
         return new SendPlan(
                 TIMEOUT, ATTEMPTS, QueueSelectors.byKeyOrInTurn(), List.copyOf(interceptors), Optional.empty());

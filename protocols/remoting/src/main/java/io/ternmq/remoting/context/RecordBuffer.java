@@ -3,7 +3,9 @@ package io.ternmq.remoting.context;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.log.RecordSink;
 import io.ternmq.remoting.connection.RemotingConnection;
+import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Collects raw records as they are read, to send them unchanged. Not thread-safe. */
 public final class RecordBuffer implements RecordSink {
@@ -13,6 +15,8 @@ public final class RecordBuffer implements RecordSink {
     private static final int INITIAL_BYTES_MIN = 1024;
 
     private final ByteBuf bytes;
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private int end;
     private int lastIndex;
 
     /**
@@ -27,14 +31,23 @@ public final class RecordBuffer implements RecordSink {
 
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
-        if (bytes.isReadable() && bytes.readableBytes() + length > BYTES_MAX) {
+        if (end > 0 && end + length > BYTES_MAX) {
             return false;
         }
+        if (end + length > view.capacity()) {
+            grow(length);
+        }
+        view.putBytes(end, buffer, index, length);
+        lastIndex = end;
+        end += length;
+ bytes.writerIndex(end);
+ return true;
+    }
+
+    private void grow(int length) {
         bytes.ensureWritable(length);
-        lastIndex = bytes.writerIndex();
-        buffer.getBytes(index, bytes.internalNioBuffer(bytes.writerIndex(), length), length);
-        bytes.writerIndex(bytes.writerIndex() + length);
-        return true;
+        ByteBuffer memory = bytes.nioBuffer(0, bytes.capacity());
+        view.wrap(memory, memory.position(), memory.remaining());
     }
 
     /** Overwrites a field in the buffered copy of the last record. */

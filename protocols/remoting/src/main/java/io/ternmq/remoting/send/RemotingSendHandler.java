@@ -2,6 +2,8 @@ package io.ternmq.remoting.send;
 
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.remoting.context.RemotingContext;
@@ -27,6 +29,8 @@ public final class RemotingSendHandler implements RemotingHandler {
         if (produceRequest.isTransactional()) {
             producers.prepared(exchange.connection(), request, produceRequest.producerGroup());
         }
-        exchange.session().send(produceRequest, new SendResponder(exchange, ids, brokerName));
+        boolean listsIds =
+                request.code() != RequestCode.SEND_BATCH_MESSAGE || request.get(SendRequest.WITHOUT_IDS) == null;
+        exchange.session().send(produceRequest, new SendResponder(exchange, ids, brokerName, listsIds));
     }
 }

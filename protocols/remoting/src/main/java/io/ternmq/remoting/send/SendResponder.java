@@ -19,9 +19,11 @@ final class SendResponder implements ProduceCallback {
     private final Exchange exchange;
     private final MessageIdWriter ids;
     private final String brokerName;
+    private final boolean listsIds;
     private @Nullable ByteBuf records;
 
-    SendResponder(Exchange exchange, MessageIdWriter ids, String brokerName) {
+    SendResponder(Exchange exchange, MessageIdWriter ids, String brokerName, boolean listsIds) {
+        this.listsIds = listsIds;
         this.exchange = exchange;
         this.ids = ids;
         this.brokerName = brokerName;
@@ -40,11 +42,13 @@ final class SendResponder implements ProduceCallback {
 
     @Override
     public void onSuccess(StoredMessages stored) {
-        int idBytes = ids.write(stored);
 
-        RemotingFrameEncoder response = exchange.begin(ResponseCode.SUCCESS, null)
-                .field("msgId", ids.buffer(), 0, idBytes)
-                .field("queueId", stored.queueId(0))
+        RemotingFrameEncoder response = exchange.begin(ResponseCode.SUCCESS, null);
+        if (listsIds) {
+            int idBytes = ids.write(stored);
+            response.field("msgId", ids.buffer(), 0, idBytes);
+        }
+        response.field("queueId", stored.queueId(0))
                 .field("queueOffset", stored.offset(0))
                 .field(
                         PropertyNames.MSG_REGION,

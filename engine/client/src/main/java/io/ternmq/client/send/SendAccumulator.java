@@ -1,0 +1,88 @@
+package io.ternmq.client.send;
+
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.client.wire.Request;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.SendListener;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Collects sends in one open batch per partition. A batch is submitted with its first message and stays open until the
+ * event loop writes it. A lone message therefore leaves at once, and under load the loop works per batch, not per
+ * message. Thread-safe.
+ */
+final class SendAccumulator {
+
+    /** After this many messages or bytes, batches are written even if they would be held back. */
+    private static final int FLUSH_COUNT = 2_048;
+
+    private static final int FLUSH_BYTES = 512 * 1024;
+
+    private final SendContext context;
+    private final EpochClock clock;
+    private final Consumer<List<Runnable>> callbacks;
+    private final Map<Partition, BatchSend> open = new HashMap<>();
+    private int unflushedCount;
+    private int unflushedBytes;
+
+    /** @param callbacks runs the tasks that a batch's listeners return */
+    SendAccumulator(SendContext context, EpochClock clock, Consumer<List<Runnable>> callbacks) {
+        this.clock = clock;
+        this.context = context;
+        this.callbacks = callbacks;
+    }
+
+    /** A request has one creation time, so the message's own is ignored. */
+    synchronized void add(ServerConnection connection, WireMessage message, SendListener<SendReceipt> listener) {
+        BatchSend batch = open.get(message.partition());
+        if (batch == null || !batch.tryAppend(connection, message, listener)) {
+            begin(connection, message, listener);
+        }
+        unflushedBytes += message.bytes();
+        if (++unflushedCount >= FLUSH_COUNT || unflushedBytes >= FLUSH_BYTES) {
+            flush();
+        }
+    }
+
+    /** Submits under the lock, so that a partition's batches reach the connection in order. */
+    private void begin(ServerConnection connection, WireMessage message, SendListener<SendReceipt> listener) {
+        var batch = new BatchSend(this, connection, message.bornAt(clock.time()), listener);
+        open.put(message.partition(), batch);
+        connection.submit(batch);
+    }
+
+    private void flush() {
+        unflushedCount = 0;
+        unflushedBytes = 0;
+        // A copy, because a connection that has ended fails its batches during the call.
+        for (BatchSend batch : open.values().toArray(new BatchSend[0])) {
+            batch.connection().flushSoon();
+        }
+    }
+
+    /** Submits a send that has a request of its own. Later messages of the partition cannot overtake it. */
+    void submitAlone(ServerConnection connection, Partition partition, Request request) {
+        synchronized (this) {
+            open.remove(partition);
+        }
+        connection.submit(request);
+    }
+
+    /** Closes a batch to further messages, and makes its content visible to the calling thread. */
+    synchronized void seal(Partition partition, BatchSend batch) {
+        open.remove(partition, batch);
+    }
+
+    SendContext context() {
+        return context;
+    }
+
+    void runCallbacks(List<Runnable> tasks) {
+        callbacks.accept(tasks);
+    }
+}
