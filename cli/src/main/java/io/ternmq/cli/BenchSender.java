@@ -1,9 +1,8 @@
 package io.ternmq.cli;
 
-import io.ternmq.SendReceipt;
-import org.jspecify.annotations.Nullable;
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import java.nio.ByteBuffer;
@@ -11,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One sender thread of a benchmark. */
 final class BenchSender implements Runnable {

@@ -61,6 +61,9 @@ public final class RemotingServer implements AutoCloseable {
                     messaging);
             contexts.put(loop, context);
         }
+        // The first run links its lambdas. At startup they come from the class data archive, which never sees a later
+        // run.
+        messaging.sweep();
         idleCheck = listeners
                 .loops()
                 .group()

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.FrameBody;
@@ -149,6 +150,22 @@ class SendAndPullTest {
 
         assertThat(sent.get("msgId")).isNull();
         assertThat(sent.getLong("queueOffset")).isEqualTo(2);
+    }
+
+    @Test
+    void onlyAPullThatAcceptsShortFormsGetsThem() {
+        client.ask(
+                RequestCode.SEND_BATCH_MESSAGE,
+                BrokerFixture.sendFields("orders", 2, Map.of()),
+                BatchBytes.of(List.of("one", "two")));
+        Map<String, Object> fields = BrokerFixture.pullFields("g", "orders", 2, 0);
+
+        for (boolean accepts : new boolean[] {false, true}) {
+            fields.put(CompactRecords.FIELD, accepts);
+            ByteBuf body = client.ask(RequestCode.PULL_MESSAGE, fields).body().slice();
+
+            assertThat(body.getInt(body.getInt(0)) == ~"two".length()).isEqualTo(accepts);
+        }
     }
 
     @Test

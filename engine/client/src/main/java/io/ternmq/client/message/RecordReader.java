@@ -51,7 +51,12 @@ public final class RecordReader {
      * @throws UnavailableException if a record is corrupt
      */
     public List<StoredMessage> read(ByteBuf body) {
-        return each(topic, body, this::message);
+        return new CompactRecordReader(this, topic, body).read();
+    }
+
+    /** Returns whether to ask for short forms. They do not suit a topic whose messages came from different topics. */
+    public boolean acceptsCompact() {
+        return !holdsOtherTopics;
     }
 
     /**
@@ -67,19 +72,20 @@ public final class RecordReader {
         List<T> all = new ArrayList<>();
         int at = 0;
         while (at < view.capacity()) {
-            int length = recordLength(topic, view, at);
-            all.add(mapper.apply(validated(topic, record.wrap(view, at, length))));
-            at += length;
+            at += wrap(topic, record, view, at);
+            all.add(mapper.apply(record));
         }
         return all;
     }
 
-    private static MessageRecord validated(String topic, MessageRecord record) {
-        String error = record.validate();
+    /** Wraps and validates the record at the index, and returns its length. */
+    static int wrap(String topic, MessageRecord record, UnsafeBuffer view, int at) {
+        int length = recordLength(topic, view, at);
+        String error = record.wrap(view, at, length).validate();
         if (error != null) {
             throw new UnavailableException("a message of " + topic + " is corrupt: " + error);
         }
-        return record;
+        return length;
     }
 
     private static int recordLength(String topic, UnsafeBuffer view, int at) {

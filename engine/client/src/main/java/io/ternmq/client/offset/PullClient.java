@@ -10,6 +10,8 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.PullRequest;
@@ -65,14 +67,31 @@ public final class PullClient {
 
         /** Decodes the matching records of a response body, in order. The body is valid only during the call. */
         List<M> read(ByteBuf body);
+
+        /** Returns whether the records may have the short form of {@link CompactRecords}. */
+        default boolean acceptsCompact() {
+            return false;
+        }
     }
 
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
         ExactTagFilter tags = ExactTagFilter.of(request.filter());
         RecordReader records = new RecordReader(
                 request.partition().topic(), request.partition().broker());
-        return read(request, body -> tags.matching(records.read(body)))
+        return read(request, new MatchingMessages(records, tags))
                 .thenApply(found -> new ReadResponse(found.messages(), found.nextOffset()));
+    }
+
+    private record MatchingMessages(RecordReader records, ExactTagFilter tags) implements Records<StoredMessage> {
+        @Override
+        public List<StoredMessage> read(ByteBuf body) {
+            return tags.matching(records.read(body));
+        }
+
+        @Override
+        public boolean acceptsCompact() {
+            return records.acceptsCompact();
+        }
     }
 
     /** Long-polls for messages and decodes them with the given decoder. */
@@ -128,6 +147,7 @@ public final class PullClient {
                 .field("queueOffset", request.offset())
                 .field("maxMsgNums", request.countMax())
                 .field("maxMsgBytes", BYTES_MAX)
+                .field(CompactRecords.FIELD, records.acceptsCompact())
                 .field("sysFlag", flags)
                 .field("commitOffset", 0)
                 .field("suspendTimeoutMillis", waitMs)

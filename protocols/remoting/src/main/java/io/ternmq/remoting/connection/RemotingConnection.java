@@ -40,6 +40,8 @@ public final class RemotingConnection implements Caller {
     private static final int BUFFER_BYTES = 4 * 1024;
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
+    /** A response this large leaves at once, so that the client decodes it while the next one is read. */
+    private static final int FLUSHED_BYTES_MIN = 64 * 1024;
 
     /** The memory overhead of a queued call, excluding its body. */
     private static final int CALL_BYTES = 1024;
@@ -379,8 +381,9 @@ public final class RemotingConnection implements Caller {
             out = channel.alloc().directBuffer(BUFFER_BYTES);
             buffer = out;
         }
-        encoder.end(out, body.readableBytes());
-        if (body.readableBytes() > COPIED_BYTES_MAX) {
+        int bodyBytes = body.readableBytes();
+        encoder.end(out, bodyBytes);
+        if (bodyBytes > COPIED_BYTES_MAX) {
             writeBuffer();
             writeCounted(body);
         } else {
@@ -390,7 +393,9 @@ public final class RemotingConnection implements Caller {
                 writeBuffer();
             }
         }
-        if (!unflushed) {
+        if (bodyBytes >= FLUSHED_BYTES_MIN) {
+            channel.flush();
+        } else if (!unflushed) {
             unflushed = true;
             loop.markUnflushed(this);
         }

@@ -2,19 +2,23 @@ package io.ternmq.remoting.context;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.remoting.connection.RemotingConnection;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** Collects raw records as they are read, to send them unchanged. Not thread-safe. */
+/** Collects the records of a response as they are read. Not thread-safe. */
 public final class RecordBuffer implements RecordSink {
     /** Maximum size of one response, unless the first record alone is larger. */
     public static final int BYTES_MAX = 512 * 1024;
 
     private static final int INITIAL_BYTES_MIN = 1024;
+    private static final double USED_SHARE_MIN = 0.4;
 
     private final ByteBuf bytes;
+    private final @Nullable CompactRecords compact;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private int end;
     private int lastIndex;
@@ -26,6 +30,12 @@ public final class RecordBuffer implements RecordSink {
      * @param bytesExpected the estimated total size of the records
      */
     public RecordBuffer(RemotingConnection connection, int bytesExpected) {
+        this(connection, bytesExpected, null);
+    }
+
+    /** @param compact shortens the records; null to keep them as they are stored */
+    public RecordBuffer(RemotingConnection connection, int bytesExpected, @Nullable CompactRecords compact) {
+        this.compact = compact;
         this.bytes = connection.allocate(Math.max(INITIAL_BYTES_MIN, Math.min(bytesExpected, BYTES_MAX)));
     }
 
@@ -37,11 +47,15 @@ public final class RecordBuffer implements RecordSink {
         if (end + length > view.capacity()) {
             grow(length);
         }
-        view.putBytes(end, buffer, index, length);
         lastIndex = end;
-        end += length;
- bytes.writerIndex(end);
- return true;
+        if (compact == null) {
+            view.putBytes(end, buffer, index, length);
+            end += length;
+        } else {
+            end += compact.write(buffer, index, length, view, end);
+        }
+        bytes.writerIndex(end);
+        return true;
     }
 
     private void grow(int length) {
@@ -53,6 +67,14 @@ public final class RecordBuffer implements RecordSink {
     /** Overwrites a field in the buffered copy of the last record. */
     public void setInt(int field, int value) {
         bytes.setInt(lastIndex + field, value);
+    }
+
+    /**
+     * Like {@link #buffer}, after the last record. Frees most of an overestimate, because only the readable bytes count
+     * towards the limit on unread responses.
+     */
+    public ByteBuf finish() {
+        return Math.max(end, INITIAL_BYTES_MIN) < bytes.capacity() * USED_SHARE_MIN ? bytes.capacity(end) : bytes;
     }
 
     /** Returns the collected records. The caller must release the buffer. */

@@ -3,6 +3,7 @@ package io.ternmq.remoting.pull;
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
@@ -10,17 +11,19 @@ import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a pull response: the records as stored, and the next offset. */
+/** Builds a pull response: the records, and the next offset. */
 final class PullResponseBuilder
         implements ResponseCollector<RecordBuffer, OffsetReadResult>, ResponseCollector.Redirectable {
     private final Exchange exchange;
     private final long offset;
+    private final boolean isCompact;
     private @Nullable RecordBuffer records;
     private long @Nullable [] locations;
     private int nextBrokerId;
     private @Nullable String nextAddress;
 
-    PullResponseBuilder(Exchange exchange, long offset) {
+    PullResponseBuilder(Exchange exchange, long offset, boolean isCompact) {
+        this.isCompact = isCompact;
         this.exchange = exchange;
         this.offset = offset;
     }
@@ -44,7 +47,8 @@ final class PullResponseBuilder
     @Override
     public RecordBuffer begin(int bytesExpected, boolean isQuick) {
         discard();
-        RecordBuffer buffer = new RecordBuffer(exchange.connection(), bytesExpected);
+        RecordBuffer buffer =
+                new RecordBuffer(exchange.connection(), bytesExpected, isCompact ? new CompactRecords() : null);
         records = buffer;
         return buffer;
     }
@@ -71,7 +75,7 @@ final class PullResponseBuilder
         } else if (records == null) {
             exchange.end();
         } else {
-            exchange.end(records.buffer());
+            exchange.end(records.finish());
         }
     }
 

@@ -4,6 +4,7 @@ import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -25,11 +26,16 @@ public final class RemotingPullHandler implements RemotingHandler {
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         PullRequest pull = PullRequest.read(request, names);
+        // Behind an external address, the gateway rewrites each record, so it needs them in full.
+        boolean isCompact = "true".equals(request.get(CompactRecords.FIELD))
+                && exchange.connection().externalAddress() == null;
         subscriptions.find(
                 exchange,
                 pull,
                 subscription -> exchange.session()
-                        .read(toRead(pull, subscription), new PullResponseBuilder(exchange, pull.queueOffset())));
+                        .read(
+                                toRead(pull, subscription),
+                                new PullResponseBuilder(exchange, pull.queueOffset(), isCompact)));
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {
