@@ -8,8 +8,8 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.peer.RatisThreads;
+import io.ternmq.log.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,12 +92,9 @@ class RatisThreadsTest {
 
     /** Starts one node with its group, and adds the group to the other while it listens. */
     private void start() throws IOException {
-        List<NodeAddress> addresses = new ArrayList<>();
-        try (var one = new ServerSocket(0);
-                var other = new ServerSocket(0)) {
-            addresses.add(new NodeAddress("127.0.0.1", one.getLocalPort()).clientAddress());
-            addresses.add(new NodeAddress("127.0.0.1", other.getLocalPort()).clientAddress());
-        }
+        List<NodeAddress> addresses = List.of(
+                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress(),
+                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress());
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.randomId(),
                 NodeMembership.peer("shared0", addresses.get(0)),
