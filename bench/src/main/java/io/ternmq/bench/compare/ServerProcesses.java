@@ -2,6 +2,7 @@ package io.ternmq.bench.compare;
 
 import io.ternmq.bench.measure.ProcessGroup;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,19 @@ final class ServerProcesses implements Server {
             if (!process.isAlive() || System.currentTimeMillis() > deadlineMs) {
                 close();
                 throw new IOException(name + " does not listen on port " + port + "; see " + log);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
+    }
+
+    /** Waits until the named process has printed the text. */
+    void awaitOutput(String name, String text) throws IOException, InterruptedException {
+        Path log = logDirectory.resolve(name + ".out");
+        long deadlineMs = System.currentTimeMillis() + START_TIMEOUT_MS;
+        while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains(text)) {
+            if (!processes.stream().allMatch(Process::isAlive) || System.currentTimeMillis() > deadlineMs) {
+                close();
+                throw new IOException(name + " does not print '" + text + "'; see " + log);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }

@@ -45,6 +45,9 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards)
             command.addAll(List.of("--set", "cluster.shards=" + shards));
             servers.start("ternmq-" + port, command, Map.of(), port);
         }
+        for (int port : NODES) { // a node listens before the cluster has a leader
+            servers.awaitOutput("ternmq-" + port, " is ready");
+        }
         return servers;
     }
 
