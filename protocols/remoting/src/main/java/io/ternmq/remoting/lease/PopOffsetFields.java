@@ -2,8 +2,6 @@ package io.ternmq.remoting.lease;
 
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.shard.lease.LeasedMessages;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The POP response fields from which clients build {@link ReceiptHandle}s. Each has one
@@ -20,9 +18,9 @@ final class PopOffsetFields {
     private final StringBuilder counts = new StringBuilder();
 
     private final boolean listsOffsets;
-    private @Nullable LeasedMessages queue;
+    private String topic = "";
     private char mark;
-    private int queueId;
+    private int queueId = -1;
     private boolean hasRetries;
 
     PopOffsetFields(boolean listsOffsets) {
@@ -48,10 +46,9 @@ final class PopOffsetFields {
     }
 
     /** Adds a message of the response. Messages of the same queue must be added consecutively. */
-    @SuppressWarnings("ReferenceEquality") // the messages of one queue share the instance
     void add(LeasedMessageSink.Entry lease) {
-        if (lease.from() != queue) {
-            queue = lease.from();
+        if (lease.queueId() != queueId || !lease.topic().equals(topic)) {
+            topic = lease.topic();
             hasRetries |= lease.isOfRetryTopic();
             mark = lease.isOfRetryTopic() ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_TOPIC;
             queueId = lease.queueId();
