@@ -13,8 +13,10 @@ import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.pubsub.TopicRules;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,28 @@ class ReadCostTest {
             }
             resumed.join();
             assertQueued(server, count);
+        }
+    }
+
+    @Test
+    void moreSessionsThanAreReadAtOnceResumeTogether() throws IOException {
+        try (var scene = new WireScene(folder)) {
+            scene.server.restart(MqttFixture.ON_DISK, TopicRules.DEFAULT);
+            int count = 20;
+            for (int i = 0; i < count; i++) {
+                scene.session(5, "device" + i).subscribed("lamps/#", 1).disconnect();
+            }
+            scene.server.awaitNoRows("session/");
+            publishForParked(scene.server, 1, 2);
+            List<WireClient> devices = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                devices.add(scene.socket(5).connect(0, 0, LASTING, "device" + i).flush());
+            }
+            for (WireClient device : devices) {
+                assertThat(List.of(
+                                device.accepted().take().topic(), device.take().topic()))
+                        .containsExactly("lamps/1", "lamps/2");
+            }
         }
     }
 }

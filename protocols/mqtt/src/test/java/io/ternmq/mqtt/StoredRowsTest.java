@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.core.IgnoredOutcome;
+import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
@@ -138,5 +140,16 @@ class StoredRowsTest {
                 new TopicConfig(
                         "jobs", now.readQueues(), now.writeQueues(), permission, now.ordered(), now.attributes()),
                 outcome));
+    }
+
+    @Test
+    void theFiltersOfASessionAreLimitedInLength() throws Exception {
+        server.restart(new SessionLimits(HOUR_S, 10, 10, 1_024, 10, 10, 1 << 20, 0), TopicRules.DEFAULT);
+        try (var client = new WireClient(server.port(), 5)) {
+            client.connect(0, 0, WireScene.LASTING, "c").accepted().subscribed("jobs/" + "x".repeat(1_019), 1);
+            WireClient.Packet rejection = client.subscribe(WireClient.NONE, "y", 1);
+            assertThat(rejection.code()).isEqualTo(0x97);
+            assertThat(rejection.reason()).contains("mqtt.filters-length-max");
+        }
     }
 }
