@@ -8,12 +8,14 @@ import io.ternmq.shard.command.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Shards on failing disks. {@code -Dternmq.seeds=2000} says how many seeded simulations run, {@code -Dternmq.seed=17}
  * replays one.
  */
+@Tag("slow")
 class ShardFaultTest {
     private static final long SEED = 1;
     private static final LogSettings SETTINGS = LogSettings.defaults().withSizes(65_536, 16_384, 4_096);

@@ -27,10 +27,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What many clients cost, and what one that stops reading may cost. */
+@Tag("slow")
 class GrpcLoadTest {
     private static final int STREAMS = 10_000;
     private static final int CHANNELS = 4;

@@ -12,10 +12,12 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients ask whether the server is there, with calls or without. */
+@Tag("slow")
 class KeepAliveTest {
     /** What clients are allowed; a little more, since they measure it at the other end. */
     private static final Duration ALLOWED = Duration.ofMillis(5_200);

@@ -34,10 +34,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that are received: when, and what becomes of them. */
+@Tag("slow")
 class ReceiveTest {
     private static final Duration A_MOMENT = Duration.ofMillis(300);
 

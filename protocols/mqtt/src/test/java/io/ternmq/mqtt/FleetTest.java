@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Many connections in a JVM of their own, under its default memory budget. They use in-process Netty channels,
  * because most machines allow too few open files.
  */
+@Tag("slow")
 class FleetTest {
     /** With this much more, a channel takes as much heap as a socket's. */
     private static final int BALLAST_BYTES = 400;

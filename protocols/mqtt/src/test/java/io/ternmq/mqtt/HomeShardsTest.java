@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What MQTT clients publish is spread over three shards, whose leaders change, lag and lose requests. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class HomeShardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SHARDS = 3;

@@ -23,6 +23,7 @@ import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The whole server with Eclipse Paho's client. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class MqttServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long DAY_S = 86_400;

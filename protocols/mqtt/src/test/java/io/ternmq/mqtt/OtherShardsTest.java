@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What is sent to another shard of the cluster reaches MQTT clients of the first one. The other one has a server of its own here, to send to it. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class OtherShardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long DAY_S = 86_400;

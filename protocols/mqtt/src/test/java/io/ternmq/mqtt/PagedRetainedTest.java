@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.eclipse.paho.mqttv5.common.MqttException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages whose references have left the heap. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PagedRetainedTest {
     private static final List<String> FILTERS = List.of("#", "a/#", "+/1/#", "b/+/x", "a/1", "温/+");
 

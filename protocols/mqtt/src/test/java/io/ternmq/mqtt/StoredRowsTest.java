@@ -17,10 +17,12 @@ import java.time.Duration;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing that a client has stored keeps the server from restarting, or operators from changing it. */
+@Tag("slow")
 class StoredRowsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int HOUR_S = 3_600;

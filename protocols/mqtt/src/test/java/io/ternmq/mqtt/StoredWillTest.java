@@ -26,12 +26,14 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wills across restarts. A shard that stops is what both a crash and a lost leadership look like from here. */
+@Tag("slow")
 class StoredWillTest {
     private static final long GRACE_S = MqttConnectionLimits.DEFAULT.willGraceMs() / 1_000;
 

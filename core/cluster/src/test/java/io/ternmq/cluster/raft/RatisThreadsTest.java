@@ -30,10 +30,12 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs two real Ratis servers, so that an upgrade of Ratis that breaks {@link RatisThreads} is noticed here. */
+@Tag("slow")
 class RatisThreadsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String OWN_THREADS =

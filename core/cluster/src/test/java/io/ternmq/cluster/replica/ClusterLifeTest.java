@@ -1,11 +1,13 @@
 package io.ternmq.cluster.replica;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Lives of simulated clusters: {@code -Dternmq.seeds=N} lives as many as wanted, {@code -Dternmq.seed=SEED} one again.
  */
+@Tag("slow")
 class ClusterLifeTest {
     private static final int SEEDS = 25;
 
