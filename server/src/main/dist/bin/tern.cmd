@@ -30,7 +30,7 @@ set "TERN_LIMITS=-Xmx64m -XX:TieredStopAtLevel=1"
 if "%~1"=="copy" set "TERN_LIMITS="
 if "%~1"=="restore" set "TERN_LIMITS="
 if "%~1"=="backup" set "TERN_LIMITS=-Xmx512m -Xmn32m"
-if "%~1"=="bench" set "TERN_LIMITS=-Xms256m -Xmx1g"
+if "%~1"=="bench" set "TERN_LIMITS=-Xmx1g"
 set TERN_OPTIONS=%TERN_OPTIONS% %TERN_LIMITS%
 goto run
 

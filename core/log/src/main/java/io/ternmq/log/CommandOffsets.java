@@ -15,6 +15,7 @@ final class CommandOffsets {
     private int lastQueueNo = NO_QUEUE;
 
     private int lastCount;
+    private long lastOffset;
 
     void clear() {
         lastQueueNo = NO_QUEUE;
@@ -25,10 +26,11 @@ final class CommandOffsets {
     }
 
     long next(QueueIndex queues, int queueNo) {
-        return queues.nextOffset(queueNo) + count(queueNo);
+        return queueNo == lastQueueNo ? lastOffset + 1 : queues.nextOffset(queueNo) + count(queueNo);
     }
 
-    void appended(int queueNo) {
+    void appended(int queueNo, long offset) {
+        lastOffset = offset;
         if (queueNo != lastQueueNo) {
             int count = count(queueNo);
             if (lastQueueNo != NO_QUEUE) {

@@ -298,7 +298,7 @@ public final class CommitLog implements AutoCloseable {
         long position = entries.appendMessage(src, index, length, offset);
         entries.addDestination(queueNo, offset, tagHash);
         entries.addKeys(keyHashes, keyHashCount);
-        offsets.appended(queueNo);
+        offsets.appended(queueNo, offset);
         return position;
     }
 

@@ -17,6 +17,11 @@ final class SegmentPreallocator implements Maintenance.Task {
     private static final int MINIMUM_BYTES = 512 * 1024;
 
     private static final int MINIMUM_STEP_BYTES = 64 * 1024;
+    /** With less free space, preallocation never pauses, because a full disk needs the preallocated range. */
+    private static final long AMPLE_BYTES = 1024L * 1024 * 1024;
+
+    private static final long RATE_WINDOW_MS = 200;
+    private static final long BULK_BYTES_PER_MS = 64 * 1024;
 
     private final SegmentFiles files;
     private final DiskSpaceGuard diskSpaceGuard;
@@ -26,6 +31,10 @@ final class SegmentPreallocator implements Maintenance.Task {
     private final long reserveBytes;
     private final ByteBuffer zeros;
     private long nextCheckMs = Long.MIN_VALUE;
+    private long windowStartMs;
+    private long windowStartPosition;
+    private boolean isBulkLoad;
+    private boolean isSpaceAmple;
 
     SegmentPreallocator(
             SegmentFiles files, DiskSpaceGuard diskSpaceGuard, LogFailureLatch logFailureLatch, LogSettings settings) {
@@ -45,7 +54,8 @@ final class SegmentPreallocator implements Maintenance.Task {
         }
         Segment active = files.active();
         long limit = active.begin() + files.segmentBytes();
-        boolean fills = active.filledEnd() - active.end() < aheadBytes && active.filledEnd() < limit;
+        boolean fills =
+                !isBulkLoad(nowMs) && active.filledEnd() - active.end() < aheadBytes && active.filledEnd() < limit;
         boolean spares = !fills
                 && aheadBytes > 0
                 && limit - active.end() <= aheadBytes
@@ -64,14 +74,34 @@ final class SegmentPreallocator implements Maintenance.Task {
         }
     }
 
+    /**
+     * Returns whether the log grows so fast that each fsync covers much data. Flushing the file's metadata with it then
+     * costs less than writing every byte twice.
+     */
+    private boolean isBulkLoad(long nowMs) {
+        long elapsedMs = nowMs - windowStartMs;
+        if (elapsedMs >= RATE_WINDOW_MS || elapsedMs < 0) {
+            long position = files.writtenPosition();
+            isBulkLoad = windowStartMs != 0
+                    && elapsedMs > 0
+                    && (position - windowStartPosition) / elapsedMs >= BULK_BYTES_PER_MS;
+            windowStartMs = nowMs;
+            windowStartPosition = position;
+        }
+        return isBulkLoad && isSpaceAmple;
+    }
+
     private boolean hasSpace(int bytes, long nowMs) throws IOException {
         nextCheckMs = nowMs + CHECK_INTERVAL_MS;
-        boolean isFull = diskSpaceGuard.usableBytes() - bytes < reserveBytes;
+        long usableBytes = diskSpaceGuard.usableBytes();
+        isSpaceAmple = usableBytes - AMPLE_BYTES >= reserveBytes;
+        boolean isFull = usableBytes - bytes < reserveBytes;
         diskSpaceGuard.full(isFull);
         return !isFull;
     }
 
     private void markFull(long nowMs) {
+        isSpaceAmple = false;
         diskSpaceGuard.full(true);
         nextCheckMs = nowMs + CHECK_INTERVAL_MS;
     }

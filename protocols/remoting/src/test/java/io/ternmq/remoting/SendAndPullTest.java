@@ -14,6 +14,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,6 +166,53 @@ class SendAndPullTest {
             ByteBuf body = client.ask(RequestCode.PULL_MESSAGE, fields).body().slice();
 
             assertThat(body.getInt(body.getInt(0)) == ~"two".length()).isEqualTo(accepts);
+        }
+    }
+
+    @Test
+    void eachMessageOfABatchKeepsItsOwnPropertiesAndIsFoundByItsId() {
+        List<String> properties = List.of(
+                "UNIQ_KEY\1id0\2TAGS\1a\2",
+                "UNIQ_KEY\1id1\2TAGS\1a\2",
+                "UNIQ_KEY\1id2\2TAGS\1b\2",
+                "UNIQ_KEY\1id3\2KEYS\1k\2",
+                "UNIQ_KEY\1id4\2KEYS\1k\2",
+                "UNIQ_KEY\1id5\2TAGS\1b\2",
+                "UNIQ_KEY\1id6\2TAGS\1b\2");
+        var batch = new ByteArrayOutputStream();
+        for (int i = 0; i < properties.size(); i++) {
+            batch.writeBytes(BatchBytes.of(List.of("x".repeat(i + 1)), properties.get(i)));
+        }
+
+        client.ask(
+                RequestCode.SEND_BATCH_MESSAGE, BrokerFixture.sendFields("orders", 2, Map.of()), batch.toByteArray());
+
+        for (int i = 0; i < properties.size(); i++) {
+            List<MessageRecord> found = records(client.ask(RequestCode.QUERY_MESSAGE, query("orders", "id" + i)));
+            assertThat(found).hasSize(1);
+            assertThat(found.get(0).bodyLength()).isEqualTo(i + 1);
+            assertThat(found.get(0).bodyCrcMatches()).isTrue();
+        }
+        assertThat(records(client.ask(RequestCode.QUERY_MESSAGE, query("orders", "k"))))
+                .hasSize(2);
+        Map<String, Object> tagged = BrokerFixture.pullFields("g", "orders", 2, 0);
+        tagged.put("subscription", "b");
+        assertThat(records(client.ask(RequestCode.PULL_MESSAGE, tagged)))
+                .extracting(MessageRecord::queueOffset)
+                .containsExactly(2L, 5L, 6L);
+    }
+
+    @Test
+    void aSimilarMessageInAnotherBatchIsStoredInItsOwnTopic() {
+        for (String topic : List.of("orders", "others")) {
+            client.ask(
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    BrokerFixture.sendFields(topic, 0, Map.of()),
+                    BatchBytes.of(List.of("one", "two")));
+
+            assertThat(records(client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", topic, 0, 0))))
+                    .extracting(MessageRecord::topic)
+                    .containsExactly(topic, topic);
         }
     }
 

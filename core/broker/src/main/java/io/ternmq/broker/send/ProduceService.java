@@ -214,25 +214,29 @@ public final class ProduceService {
         answer.allocate(records, (int) expectedBytes);
         Request request = null;
         int end = 0;
+        writer.begin(produceRequest, topic.name());
         for (int i = 0; i < count; i++) {
-            SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
-            check(produceRequest, topic, properties);
-            if (properties.isTransactional() || properties.isTimed() || writer.delayLevel() > 0) {
-                throw new RejectedException(
-                        ErrorCode.WRONG_KIND, "a " + properties.kind() + " message cannot be sent with others");
+            writer.load(produceRequest);
+            int length = writer.measureSimilar();
+            boolean isSimilar = length > 0;
+            if (!isSimilar) {
+                checkBatched(produceRequest, topic, writer, nowMs);
+                if (request == null) {
+                    int queueId = queueId(produceRequest, topic, writer);
+                    request = new Request(
+                            client, answer, topic, queueId, writer.properties().kind(), nowMs);
+                } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
+                    throw new RejectedException(
+                            ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
+                }
+                length = writer.measure(topic.name(), request.queueId(), client.address(), options.storeHost());
             }
-            if (request == null) {
-                request = new Request(
-                        client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
-            } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
-                throw new RejectedException(
-                        ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
-            }
-            int length = writer.measure(topic.name(), request.queueId(), client.address(), options.storeHost());
             if (end + length > records.capacity()) {
                 answer.allocate(records, Math.max(end + length, 2 * records.capacity()));
             }
-            messages[i] = writer.write(records, end, length, true);
+            messages[i] = isSimilar
+                    ? writer.writeSimilar(records, end, length)
+                    : writer.writeAsTemplate(records, end, length);
             if (ids.length > 0) {
                 ids[i] = writer.messageId();
             }
@@ -242,6 +246,15 @@ public final class ProduceService {
             end += length;
         }
         submit(placement.batch(Objects.requireNonNull(request), messages, ids, sendHashes), nowMs);
+    }
+
+    private static void checkBatched(ProduceRequest produceRequest, Topic topic, RecordWriter writer, long nowMs) {
+        SentProperties properties = writer.parse(nowMs);
+        check(produceRequest, topic, properties);
+        if (properties.isTransactional() || properties.isTimed() || writer.delayLevel() > 0) {
+            throw new RejectedException(
+                    ErrorCode.WRONG_KIND, "a " + properties.kind() + " message cannot be sent with others");
+        }
     }
 
     /** Validates a batch before decoding its messages, and returns the estimated size of its records. */

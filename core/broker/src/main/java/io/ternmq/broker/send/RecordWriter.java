@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordTemplate;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErrorCode;
@@ -35,6 +36,7 @@ final class RecordWriter {
     private final SentProperties properties = new SentProperties();
     private final UniqueKeys uniqueKeys = new UniqueKeys();
     private final Map<String, byte[]> topicNames = new HashMap<>();
+    private @Nullable RecordTemplate template;
     private String lastTopic = "";
     private byte[] lastTopicBytes = {};
     private String topic = "";
@@ -49,11 +51,58 @@ final class RecordWriter {
      * @return the parsed properties, valid until the next call
      */
     SentProperties next(ProduceRequest produceRequest, String sentTo, long nowMs) {
+        begin(produceRequest, sentTo);
+        load(produceRequest);
+        return parse(nowMs);
+    }
+
+    void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
         producerGroup = produceRequest.producerGroup();
         alongside = produceRequest.alongside();
+        if (template != null) {
+            template.clear();
+        }
+    }
+
+    /** Loads the request's next message. Either {@link #parse} or a successful {@link #measureSimilar} must follow. */
+    void load(ProduceRequest produceRequest) {
         fields.clear();
         produceRequest.next(fields);
+    }
+
+    /**
+     * Returns the encoded length of the loaded message if its properties equal those of the last parsed message, except
+     * for the unique key's value. Otherwise returns 0.
+     */
+    int measureSimilar() {
+        return template == null ? 0 : template.measure(fields);
+    }
+
+    /** @param length the result of {@link #measureSimilar} */
+    EncodedMessage writeSimilar(UnsafeBuffer view, int at, int length) {
+        RecordTemplate earlier = Objects.requireNonNull(template);
+        earlier.encode(fields, view, at, length);
+        long[] keyHashes = {earlier.keyHash(properties.topicSeed())};
+        return new EncodedMessage(view, at, length, properties.tagHash(), keyHashes);
+    }
+
+    /** Like {@link #write}, for a parsed message that similar ones may follow. */
+    EncodedMessage writeAsTemplate(UnsafeBuffer view, int at, int length) {
+        EncodedMessage message = write(view, at, length, true);
+        if (template == null) {
+            template = new RecordTemplate();
+        }
+        if (message.keyHashes().length == 1 && properties.uniqueKeyLength() > 0) {
+            template.set(fields, view, at, length, properties.uniqueKeyIndex(), properties.uniqueKeyLength());
+        } else {
+            template.clear();
+        }
+        return message;
+    }
+
+    /** Parses and normalises the loaded message's properties. */
+    SentProperties parse(long nowMs) {
         scan();
         if (properties.isLeased() || properties.uniqueKeyLength() == 0) {
             normalise(nowMs);

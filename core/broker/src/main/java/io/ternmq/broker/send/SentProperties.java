@@ -56,6 +56,10 @@ final class SentProperties {
         return keys.toArray();
     }
 
+    long topicSeed() {
+        return keys.topicSeed();
+    }
+
     int tagHash() {
         return tagHash;
     }

@@ -88,6 +88,11 @@ public final class KeyHashes {
         return toArray();
     }
 
+    /** Returns the {@link KeyHash#topicSeed} of the current message's topic. */
+    public long topicSeed() {
+        return topicSeed;
+    }
+
     private long topicSeed(String topic) {
         Long known = topicSeeds.get(topic);
         if (known != null) {

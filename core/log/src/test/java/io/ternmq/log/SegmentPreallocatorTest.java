@@ -1,0 +1,45 @@
+package io.ternmq.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class SegmentPreallocatorTest {
+
+    private static final int MIB = 1 << 20;
+
+    private final LogFixture fixture = new LogFixture(1);
+
+    @Test
+    void pausesWhileTheLogGrowsFast() throws IOException {
+        fixture.settings = fixture.settings.withSizes(64 * MIB, MIB, 2_048);
+        fixture.open();
+
+        assertThat(zerosAfterWriting(0)).isPositive();
+        assertThat(zerosAfterWriting(2 * MIB)).isPositive();
+        assertThat(zerosAfterWriting(14 * MIB)).isZero();
+        assertThat(zerosAfterWriting(0)).isPositive();
+    }
+
+    /** Returns the preallocated bytes after a fifth of a second of writing. */
+    private long zerosAfterWriting(int bytes) throws IOException {
+        long end = fixture.log.endPosition() + bytes;
+        while (fixture.log.endPosition() < end) {
+            fixture.log.beginBatch(fixture.clock.time());
+            fixture.log.beginCommand();
+            for (int i = 0; i < 1_000; i++) {
+                long unused = fixture.append(0, i, 1_000);
+            }
+            fixture.log.endCommand();
+            fixture.commit();
+        }
+        fixture.clock.advance(200);
+        fixture.maintain();
+        try (StorageFile file = fixture.disk.root().child(CommitLog.SEGMENTS).open(Segment.name(0), OpenMode.WRITE)) {
+            return file.size() - fixture.log.endPosition();
+        }
+    }
+}
