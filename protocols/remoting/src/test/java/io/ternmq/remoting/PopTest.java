@@ -83,6 +83,28 @@ class PopTest {
     }
 
     @Test
+    void aRedeliveryIsNeitherShortenedNorTheReferenceOfAShortForm() {
+        send(0, "a", "b");
+        for (Held held : billing.take("orders")) {
+            assertDone(billing.change(held, 1));
+        }
+        send(0, "c");
+        broker.clock.advance(1_000);
+        Map<String, Object> fields = billing.fields("orders");
+        fields.put("compact", true);
+        List<Held> again = new ArrayList<>();
+
+        await().until(() -> {
+            again.addAll(billing.take(fields)); // which can read full records only
+            return again.size() == 3;
+        });
+
+        assertThat(again)
+                .extracting(held -> held.body() + held.reconsumeTimes())
+                .containsExactlyInAnyOrder("a1", "b1", "c0");
+    }
+
+    @Test
     void aBulkResponseSaysThatItHasRetries() {
         send(0, "a");
         Map<String, Object> nack = billing.leaseFields(billing.take("orders").get(0));

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes the records of a pull response for TernMQ's client, leaving out what they repeat. A record is either written
+ * Writes the records of a response for TernMQ's client, leaving out what they repeat. A record is either written
  * in full, which makes it the <em>reference</em>, or in this short form, big-endian:
  * <pre>
  *   0       4        12         20         28          36       38     40
@@ -23,7 +23,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class CompactRecords {
 
-    /** The field of a pull request by which a client accepts the short form. */
+    /** The field of a pull or POP request by which a client accepts the short form. */
     public static final String FIELD = "compact";
 
     public static final int QUEUE_OFFSET = Integer.BYTES;
@@ -71,6 +71,11 @@ public final class CompactRecords {
         dst.putBytes(at, src, index, length);
         setReference(src, index, length);
         return length;
+    }
+
+    /** Makes the next record be written in full. */
+    public void dropReference() {
+        sysFlag = NO_REFERENCE;
     }
 
     private boolean hasReferenceHeader(DirectBuffer src, int index) {

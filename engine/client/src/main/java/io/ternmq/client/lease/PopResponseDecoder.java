@@ -5,11 +5,10 @@ import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +45,16 @@ final class PopResponseDecoder {
     /** @param nowMs when the response arrived */
     static List<LeasedMessage> read(String topic, String broker, RemotingFrame response, long nowMs) {
         PopResponseDecoder header = new PopResponseDecoder(broker, response, nowMs);
-        var reader = new RecordReader(topic, broker);
-        return RecordReader.each(topic, response.body(), record -> header.leased(reader, record));
+        List<StoredMessage> messages = new RecordReader(topic, broker).read(response.body());
+        List<LeasedMessage> leases = new ArrayList<>(messages.size());
+        for (StoredMessage message : messages) {
+            leases.add(header.leased(message));
+        }
+        return leases;
     }
 
-    private LeasedMessage leased(RecordReader reader, MessageRecord record) {
-        StoredMessage message = reader.message(record);
-        String encoded = mayHaveRetries ? reader.property(record, PropertyNames.POP_CHECK) : null;
+    private LeasedMessage leased(StoredMessage message) {
+        String encoded = mayHaveRetries ? Origin.receiptHandleOf(message) : null;
         PopHandle handle = encoded == null ? shared(message) : handle(message, parsed(encoded), false);
         return new LeasedMessage(attempts.isEmpty() ? message : withAttempt(message, handle), deadline, handle);
     }

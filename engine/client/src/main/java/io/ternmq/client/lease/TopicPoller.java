@@ -5,11 +5,13 @@ import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -155,7 +157,8 @@ final class TopicPoller {
                 .field("topic", topic)
                 .field("queueId", ANY_QUEUE)
                 .field("maxMsgNums", count(serverConnection, request))
-                .field("bulk", true) // a TernMQ extension, which other servers ignore
+                .field("bulk", true) // this field and the next are TernMQ extensions, which other servers ignore
+                .field(CompactRecords.FIELD, new RecordReader(topic, broker).acceptsCompact())
                 .field("invisibleTime", request.invisible().toMillis())
                 .field("pollTime", pollMs)
                 .field("bname", broker)

@@ -31,7 +31,7 @@ final class CompactRecordReader {
 
     /** Properties that begin like those of the reference. */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    private record SharedDetails(EncodedDetails reference, long position, int sharedBytes, byte[] own)
+    record SharedDetails(EncodedDetails reference, long position, int sharedBytes, byte[] own)
             implements Supplier<StoredMessage.Details> {
 
         @Override

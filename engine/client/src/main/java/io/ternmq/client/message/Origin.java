@@ -1,7 +1,11 @@
 package io.ternmq.client.message;
 
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.PropertyScanner;
 import java.util.Map;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data needed to reply to a received message or send it back.
@@ -16,8 +20,27 @@ public record Origin(
 
     /** Returns {@link #topic} of a received message, without decoding its properties. */
     public static String topicOf(StoredMessage message) {
+        if (message.decoder() instanceof CompactRecordReader.SharedDetails shared) {
+            return shared.reference().topic();
+        }
         return message.decoder() instanceof EncodedDetails encoded
                 ? encoded.topic()
                 : ((Origin) message.origin()).topic();
+    }
+
+    /**
+     * Returns the receipt handle that a broker wrote into a retried message's record, or null. Such a record never has
+     * the short form.
+     */
+    public static @Nullable String receiptHandleOf(StoredMessage message) {
+        String value = null;
+        if (message.decoder() instanceof EncodedDetails encoded) {
+            byte[] properties = encoded.properties();
+            PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(properties), 0, properties.length);
+            while (scanner.next()) {
+                value = scanner.nameIs(PropertyNames.POP_CHECK) ? scanner.value() : value; // the last one counts
+            }
+        }
+        return value;
     }
 }

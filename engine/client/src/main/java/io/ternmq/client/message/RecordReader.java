@@ -32,7 +32,7 @@ public final class RecordReader {
     private final String topic;
     private final String broker;
     private final boolean holdsOtherTopics;
-    private @Nullable Partition partition;
+    private Partition partition;
     private long sentMs;
     private long storedMs;
     private Instant sentAt = Instant.EPOCH;
@@ -42,6 +42,7 @@ public final class RecordReader {
     public RecordReader(String topic, String broker) {
         this.topic = topic;
         this.broker = broker;
+        this.partition = new Partition(topic, broker, -1);
         this.holdsOtherTopics = NameEscaping.isReserved(topic);
     }
 
@@ -147,13 +148,8 @@ public final class RecordReader {
         }
     }
 
-    /** Returns the record's own topic, which may be a retry topic. */
-    public String storedTopic(MessageRecord record) {
-        return recordTopic.read(record.buffer(), record.topicIndex(), record.topicLength());
-    }
-
     /** Returns one property without decoding the others; the last, if its name is repeated. */
-    public @Nullable String property(MessageRecord record, String name) {
+    private @Nullable String property(MessageRecord record, String name) {
         String value = null;
         scanner.wrap(record.buffer(), record.propertiesIndex(), record.propertiesLength());
         while (scanner.next()) {
@@ -167,12 +163,10 @@ public final class RecordReader {
      * a response.
      */
     private Partition partition(String originalTopic, int queueId) {
-        Partition last = partition;
-        if (last == null || last.id() != queueId || !last.topic().equals(originalTopic)) {
-            last = new Partition(originalTopic, broker, queueId);
-            partition = last;
+        if (partition.id() != queueId || !partition.topic().equals(originalTopic)) {
+            partition = new Partition(originalTopic, broker, queueId);
         }
-        return last;
+        return partition;
     }
 
     /**

@@ -58,13 +58,24 @@ public final class RecordBuffer implements RecordSink {
         return true;
     }
 
+    /** Like {@link #accept}, for a record that is neither shortened nor a reference for others. */
+    public boolean acceptInFull(DirectBuffer buffer, int index, int length, long offset) {
+        if (compact == null) {
+            return accept(buffer, index, length, offset);
+        }
+        compact.dropReference();
+        boolean isAccepted = accept(buffer, index, length, offset);
+        compact.dropReference();
+        return isAccepted;
+    }
+
     private void grow(int length) {
         bytes.ensureWritable(length);
         ByteBuffer memory = bytes.nioBuffer(0, bytes.capacity());
         view.wrap(memory, memory.position(), memory.remaining());
     }
 
-    /** Overwrites a field in the buffered copy of the last record. */
+    /** Overwrites a field in the buffered copy of the last record, which must be in full. */
     public void setInt(int field, int value) {
         bytes.setInt(lastIndex + field, value);
     }

@@ -3,6 +3,7 @@ package io.ternmq.remoting.lease;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
@@ -57,7 +58,12 @@ public final class PopHandler implements RemotingHandler {
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
         // An extension for our own client, which needs no list of offsets and may ask for more.
         boolean isBulk = request.getBoolean("bulk", false);
+        // Behind an external address, the gateway rewrites each record, so it needs them in full.
+        boolean isCompact = request.getBoolean(CompactRecords.FIELD, false)
+                && exchange.connection().externalAddress() == null;
         exchange.session()
-                .receive(isBulk ? pop.bulk(count) : pop, new PopResponseBuilder(exchange, pop, brokerName, isBulk));
+                .receive(
+                        isBulk ? pop.bulk(count) : pop,
+                        new PopResponseBuilder(exchange, pop, brokerName, isBulk, isCompact));
     }
 }

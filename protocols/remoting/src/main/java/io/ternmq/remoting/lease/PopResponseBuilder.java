@@ -3,6 +3,7 @@ package io.ternmq.remoting.lease;
 import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.node.messaging.Receive;
+import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a POP response. Records are sent as stored, except that the redelivery count is updated and retry topic
- * messages are rewritten.
+ * messages are rewritten. Our own client gets the others in the short form.
  */
 final class PopResponseBuilder implements ReceiveCollector {
     /** A placeholder for the id of RocketMQ's internal revive queue. */
@@ -28,11 +29,16 @@ final class PopResponseBuilder implements ReceiveCollector {
     private final Receive pop;
     private final RetryRecordRewriter retryRewriter;
     private final boolean isBulk;
+    private final boolean isCompact;
     private @Nullable RecordBuffer records;
     private @Nullable PopOffsetFields offsetFields;
     private long popTimeMs;
 
-    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName, boolean isBulk) {
+    /** The size of the records in full, which is what rate limits and statistics count. */
+    private long recordBytes;
+
+    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName, boolean isBulk, boolean isCompact) {
+        this.isCompact = isCompact;
         this.isBulk = isBulk;
         this.exchange = exchange;
         this.pop = pop;
@@ -47,7 +53,9 @@ final class PopResponseBuilder implements ReceiveCollector {
     @Override
     public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
         discard();
-        RecordBuffer buffer = new RecordBuffer(exchange.connection(), bytesExpected);
+        RecordBuffer buffer =
+                new RecordBuffer(exchange.connection(), bytesExpected, isCompact ? new CompactRecords() : null);
+        recordBytes = 0;
         PopOffsetFields fields = new PopOffsetFields(!isBulk);
         records = buffer;
         offsetFields = fields;
@@ -68,25 +76,31 @@ final class PopResponseBuilder implements ReceiveCollector {
         if (!lease.topic().equals(pop.topic())) {
             UnsafeBuffer copy =
                     retryRewriter.copy(record, popTimeMs, lease.queueId(), lease.offset(), lease.reconsumeTimes());
-            if (copy == null) {
-                return LeasedMessageSink.Result.UNFIT;
-            }
-            return into.accept(copy, 0, copy.capacity(), lease.offset())
-                    ? LeasedMessageSink.Result.TAKEN
-                    : LeasedMessageSink.Result.FULL;
+            return copy == null
+                    ? LeasedMessageSink.Result.UNFIT
+                    : counted(into.acceptInFull(copy, 0, copy.capacity(), lease.offset()), copy.capacity());
         }
-        if (!into.accept(record.buffer(), lease.index(), lease.length(), lease.offset())) {
-            return LeasedMessageSink.Result.FULL;
+        if (lease.reconsumeTimes() == record.reconsumeTimes()) {
+            return counted(into.accept(record.buffer(), lease.index(), lease.length(), lease.offset()), lease.length());
         }
-        if (lease.reconsumeTimes() != record.reconsumeTimes()) {
+        boolean isAccepted = into.acceptInFull(record.buffer(), lease.index(), lease.length(), lease.offset());
+        if (isAccepted) {
             into.setInt(MessageRecordLayout.reconsumeTimes(record.sysFlag()), lease.reconsumeTimes());
         }
+        return counted(isAccepted, lease.length());
+    }
+
+    private LeasedMessageSink.Result counted(boolean isAccepted, int length) {
+        if (!isAccepted) {
+            return LeasedMessageSink.Result.FULL;
+        }
+        recordBytes += length;
         return LeasedMessageSink.Result.TAKEN;
     }
 
     @Override
     public long bytes() {
-        return records == null ? 0 : records.buffer().readableBytes();
+        return records == null ? 0 : recordBytes;
     }
 
     @Override
@@ -118,7 +132,7 @@ final class PopResponseBuilder implements ReceiveCollector {
         if (pop.isOrdered() && !offsetFields.counts().isEmpty()) {
             response.field("orderCountInfo", offsetFields.counts());
         }
-        exchange.end(records.buffer());
+        exchange.end(records.finish());
     }
 
     @Override
