@@ -61,6 +61,7 @@ final class NodeRuntime implements AutoCloseable {
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();
         this.rpc = new RpcServer(services.node(), rpcLoops, config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT));
+        EventLoops.sleepLonger(loops.group());
     }
 
     /**

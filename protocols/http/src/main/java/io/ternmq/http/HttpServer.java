@@ -50,6 +50,7 @@ import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;
@@ -292,7 +293,10 @@ public final class HttpServer implements AutoCloseable {
                 : SocketAddress.inetSocketAddress(port, host);
         int bound = 0;
         for (int i = 0; i < LOOPS; i++) {
-            bound = bind(port, address, ((VertxInternal) vertx).createEventLoopContext());
+            ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
+            EventLoops.sleepLonger(context.nettyEventLoop());
+            EventLoops.sleepLonger(((VertxInternal) vertx).acceptorEventLoopGroup());
+            bound = bind(port, address, context);
         }
         return bound;
     }

@@ -28,6 +28,7 @@ import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -136,6 +137,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private void listen() {
+        EventLoops.sleepLonger(group);
         int highBytes = settings.connections().writeHighBytes();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)

@@ -36,6 +36,7 @@ public record EventLoops(
     private static final int SMALL_CACHE = 256;
     private static final int NORMAL_CACHE = 64;
     private static final long CLOSE_MS_MAX = 2_000;
+    private static final long IDLE_SLEEP_MS = 10_000;
     private static final int BACKLOG = 1024;
 
     public static EventLoops of(EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels) {
@@ -44,6 +45,16 @@ public record EventLoops(
                 group,
                 serverChannels,
                 new PooledByteBufAllocator(true, 0, arenas, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE, NORMAL_CACHE, true));
+    }
+
+    /**
+     * Lets idle loops sleep for ten seconds, and starts their threads. Netty wakes a loop every second unless it has a
+     * scheduled task, and on an idle server those wake-ups are most of the work.
+     */
+    public static void sleepLonger(EventLoopGroup group) {
+        group.forEach(loop -> {
+            var unused = loop.scheduleWithFixedDelay(() -> {}, IDLE_SLEEP_MS, IDLE_SLEEP_MS, TimeUnit.MILLISECONDS);
+        });
     }
 
     public List<EventLoop> loops() {

@@ -13,8 +13,11 @@ public final class CallLoop {
     private static final long SWEEP_MS = 1_000;
 
     private final CallerLoop callerLoop;
-    private final Future<?> sweeper;
+    private final EventLoop loop;
+    private final long stalledMs;
     private final Set<UnreadResponse> trackUnread = new LinkedHashSet<>();
+    private boolean isSweepScheduled;
+    private volatile boolean isClosed;
 
     /**
      * Creates the loop's state.
@@ -23,12 +26,13 @@ public final class CallLoop {
      */
     public CallLoop(EventLoop loop, long stalledMs) {
         this.callerLoop = new CallerLoop(loop, () -> {});
-        this.sweeper = loop.scheduleWithFixedDelay(() -> sweep(stalledMs), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+        this.loop = loop;
+        this.stalledMs = stalledMs;
     }
 
     /** Callable from any thread. */
     public void close() {
-        sweeper.cancel(false);
+        isClosed = true;
     }
 
     public CallerLoop callerLoop() {
@@ -37,13 +41,24 @@ public final class CallLoop {
 
     void trackUnread(UnreadResponse share) {
         trackUnread.add(share);
+        scheduleSweep();
     }
 
     void untrack(UnreadResponse share) {
         trackUnread.remove(share);
     }
 
-    private void sweep(long stalledMs) {
+    /** A loop without unread responses is not woken. */
+    private void scheduleSweep() {
+        if (!isSweepScheduled && !isClosed && !trackUnread.isEmpty()) {
+            isSweepScheduled = true;
+            Future<?> unused = loop.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void sweep() {
+        isSweepScheduled = false;
+        scheduleSweep();
         List.copyOf(trackUnread).forEach(share -> share.checkTimeout(SWEEP_MS, stalledMs));
     }
 }

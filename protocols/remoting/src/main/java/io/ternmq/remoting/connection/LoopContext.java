@@ -28,7 +28,7 @@ public final class LoopContext {
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
     private final Set<RemotingConnection> connections = new LinkedHashSet<>();
     private final Queue<RemotingConnection> unflushed = new ArrayDeque<>();
-    private final Future<?> sweeper;
+    private boolean isSweepScheduled;
     private boolean isClosing;
 
     /**
@@ -43,12 +43,11 @@ public final class LoopContext {
         this.dispatcher = dispatcher;
         this.shard = shard;
         this.callerLoop = new CallerLoop(loop, this::flush);
-        this.sweeper = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Like {@link #disconnectClients}, but blocks until the connections are closed. Must not be called on the event loop. */
     public void close() {
-        sweeper.cancel(false);
+
         loop.submit(this::closeAll).awaitUninterruptibly();
     }
 
@@ -95,6 +94,7 @@ public final class LoopContext {
 
     void opened(RemotingConnection connection) {
         connections.add(connection);
+        scheduleSweep();
         if (isClosing) {
             connection.close();
         }
@@ -129,7 +129,17 @@ public final class LoopContext {
         }
     }
 
+    /** A loop without connections is not woken. */
+    private void scheduleSweep() {
+        if (!isSweepScheduled && !isClosing && !connections.isEmpty()) {
+            isSweepScheduled = true;
+            Future<?> unused = loop.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
     private void sweep() {
+        isSweepScheduled = false;
+        scheduleSweep();
         for (RemotingConnection connection : List.copyOf(connections)) {
             connection.sweep(SWEEP_MS);
         }
