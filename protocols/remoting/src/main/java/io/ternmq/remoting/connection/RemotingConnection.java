@@ -41,7 +41,7 @@ public final class RemotingConnection implements Caller {
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
     /** A response this large leaves at once, so that the client decodes it while the next one is read. */
-    private static final int FLUSHED_BYTES_MIN = 64 * 1024;
+    private static final int FLUSHED_BYTES_MIN = 128 * 1024;
 
     /** The memory overhead of a queued call, excluding its body. */
     private static final int CALL_BYTES = 1024;
