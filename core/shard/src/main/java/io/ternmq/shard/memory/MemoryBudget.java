@@ -123,7 +123,8 @@ public final class MemoryBudget {
         return usedBytes(use) + bytes <= guaranteedBytes(use) || bytes <= balance(use, withHeadroom);
     }
 
-    private long guaranteedBytes(MemoryUse use) {
+    /** Returns the part of the use's reserve that it can have now, whatever the other uses hold. */
+    public long guaranteedBytes(MemoryUse use) {
         return usedBytes(MemoryUse.BORROWED) > 0 ? reservedBytes(use) / 2 : reservedBytes(use);
     }
 

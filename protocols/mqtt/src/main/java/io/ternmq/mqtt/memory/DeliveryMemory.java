@@ -33,13 +33,20 @@ public final class DeliveryMemory {
 
     /** Returns whether the budget is nearly exhausted and subscribers hold a significant part of it. */
     public boolean isTight() {
-        return held.bytes() > reservedBytes / 2 && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
+        return held.bytes() > reservedBytes / 4 // implied by the next condition, but cheaper
+                && held.bytes() > guaranteedBytes() / 2
+                && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
+    }
+
+    /** The consumers of all protocols share these bytes, which are half of the reserve while connections borrow. */
+    private long guaranteedBytes() {
+        return account.budget().guaranteedBytes(MemoryUse.DELIVERIES);
     }
 
     /**
      * Returns the bytes that each connection may keep while memory is tight, no matter how slowly its client reads.
      */
     public long fairShareBytes(int connectionCount) {
-        return reservedBytes / 4 / Math.max(1, connectionCount);
+        return guaranteedBytes() / 4 / Math.max(1, connectionCount);
     }
 }
