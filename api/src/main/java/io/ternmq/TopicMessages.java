@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Looks at the stored messages of a topic without consuming them. Thread-safe; fails as {@link Admin} describes. */
+/** Reads the stored messages of a topic without consuming them. Thread-safe; fails as {@link Admin} describes. */
 public interface TopicMessages {
 
     /**
@@ -34,7 +34,7 @@ public interface TopicMessages {
     List<ReceivedMessage> withKey(String key, int countMax);
 
     /**
-     * Tells what each group has done with a message.
+     * Returns the state of a message in each group.
      *
      * @param id the id from the send receipt
      * @return a trace for each group that consumes the topic, sorted by group

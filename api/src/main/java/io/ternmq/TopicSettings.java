@@ -53,7 +53,7 @@ public record TopicSettings(int partitions, boolean readable, boolean writable, 
     }
 
     /**
-     * Keeps messages for a time, instead of that of the server or database. Sets {@code retention.time}.
+     * Keeps messages for the given time instead of the server's or database's default. Sets {@code retention.time}.
      *
      * @param time 1 second to 36,500 days
      * @return a modified copy

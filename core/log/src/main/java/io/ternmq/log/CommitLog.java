@@ -84,9 +84,7 @@ public final class CommitLog implements AutoCloseable {
     private final Maintenance maintenance;
     private final CommandOffsets offsets = new CommandOffsets();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
-    /**
-     * True if checkpoint slices go next. Copying messages for compaction and producing checkpoint slices take turns.
-     */
+    /** Whether checkpoint slices go next. Compaction's message copies and checkpoint slices alternate. */
     private boolean checkpointsTurn;
 
     private boolean isCheckpointRequested;
@@ -797,22 +795,25 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Returns the time before which deleting whole segments by age would delete messages, or {@link Long#MAX_VALUE} if
-     * no segment began at an expired time.
+     * Returns the time before which segment-level retention by age would delete messages, or {@link Long#MAX_VALUE} if
+     * no segment's first entry has expired.
      */
     public long segmentExpiryMs(LongPredicate isExpired) {
         return retention.newestExpiredBeginMs(isExpired);
     }
 
     /**
-     * Deletes a queue's messages before an offset for all readers; 0 for none. Their space returns with their segments.
-     * The log does not store this, so its owner repeats the call when it restores or replays its state.
+     * Hides a queue's messages before an offset from all readers; 0 hides none. Their space is freed with their
+     * segments. The log does not store this offset, so its owner must repeat the call after a restore or replay.
      */
     public void setFirstOffset(int queueNo, long offset) {
         bounds.firstOffset(queueNo, offset);
     }
 
-    /** Rejects clients' writes that much earlier, so that retained messages can still be moved on a full disk. */
+    /**
+     * Reserves additional space that clients' writes may not use, so that retained messages can still be moved on a
+     * full disk.
+     */
     public void reserveForCopies(long bytes) {
         diskSpaceGuard.reserveForCopies(bytes);
     }

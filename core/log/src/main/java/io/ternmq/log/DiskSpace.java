@@ -29,7 +29,7 @@ public record DiskSpace(long totalBytes, long usableBytes) {
             try (StorageFile file = directory.open(name, OpenMode.READ)) {
                 bytes += file.size();
             } catch (NoSuchFileException deleted) {
-                // by a merge or a newer checkpoint
+                // deleted by a merge or a newer checkpoint
             }
         }
         return bytes;

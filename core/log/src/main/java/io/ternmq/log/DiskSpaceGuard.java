@@ -66,7 +66,7 @@ final class DiskSpaceGuard {
         full = newFull;
     }
 
-    /** Keeps that much free in addition to the reserve. */
+    /** Keeps this many bytes free in addition to the reserve. */
     void reserveForCopies(long bytes) {
         copyReserveBytes = bytes;
     }

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the files of a log from what a {@link LogPin} has read, up to a point in time. Opening the log rebuilds its
- * indexes. Not thread-safe.
+ * Writes the files of a log from the data that a {@link LogPin} has read, up to a point in time. Opening the log
+ * rebuilds its indexes. Not thread-safe.
  */
 public final class LogAssembler implements AutoCloseable {
     private final LogDirectory directory;
@@ -44,7 +44,7 @@ public final class LogAssembler implements AutoCloseable {
     /**
      * Appends entries, in the order of their positions and after the checkpoint.
      *
-     * @return false if an entry was too late, so that the log is complete
+     * @return false if an entry was after the time limit, which completes the log
      */
     public boolean appendEntries(long logId, long position, byte[] bytes, boolean beginsSegment) throws IOException {
         int length = untilMs == Long.MAX_VALUE ? bytes.length : bytesInTime(logId, position, bytes);
@@ -92,7 +92,7 @@ public final class LogAssembler implements AutoCloseable {
         }
     }
 
-    /** Fsyncs everything, and records it as durable so that recovery reports corruption instead of cutting it off. */
+    /** Fsyncs everything and records it as durable, so that recovery reports corruption instead of truncating it. */
     public void finish(long logId) throws IOException {
         endFile();
         segments.fsync();

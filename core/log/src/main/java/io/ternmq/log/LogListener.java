@@ -2,7 +2,6 @@ package io.ternmq.log;
 
 /** Receives log events of interest to operators. Called from any engine thread; must not block or throw. */
 public interface LogListener {
-    /** Ignores all events. */
     LogListener NO_OP = new LogListener() {};
 
     /** Reports the progress of a long recovery every few seconds. */

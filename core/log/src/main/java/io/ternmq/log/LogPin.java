@@ -15,11 +15,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed log and its checkpoints at one moment, for a backup. The files stay readable while the log continues,
+ * A snapshot of the committed log and its checkpoints, for a backup. The files stay readable while the log is written,
  * and retention does not free their space until they are read or the pin is closed. Thread-safe; blocks on the disk.
  */
 public final class LogPin implements AutoCloseable {
-    /** Stands for an entry's checksum where there is no valid entry. */
+    /** The checksum value for a position without a valid entry. */
     public static final long NO_ENTRY = -1;
 
     private final CommitLog log;
@@ -38,8 +38,8 @@ public final class LogPin implements AutoCloseable {
     /**
      * A state from which the log can be replayed: a checkpoint, or with position 0 the empty state.
      *
-     * @param position the log must reach this far
-     * @param startPosition the log is needed from here
+     * @param position the log must extend at least to this position
+     * @param startPosition the first log position that a replay needs
      * @param timeMs no entry before {@code position} is later
      * @param bytes the size of the checkpoint file
      */
@@ -49,7 +49,7 @@ public final class LogPin implements AutoCloseable {
      * Whole entries, or a corrupt range.
      *
      * @param lastPosition the position of the last valid entry; {@link #NO_ENTRY} if there is none
-     * @param lastChecksum that entry's checksum, which vouches for the whole log before it
+     * @param lastChecksum that entry's chained checksum, which covers the whole log before it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Run(byte[] bytes, boolean isCorrupt, long lastPosition, long lastChecksum) {}
@@ -68,7 +68,7 @@ public final class LogPin implements AutoCloseable {
         LogPin pin = new LogPin(log);
         try {
             return pin.whileOpen(() -> {
-                // In this order, the end covers the checkpoints, and the segments cover the end.
+                // Read in this order, so that the end includes the checkpoints and the segments include the end.
                 List<CheckpointSummary> retained = checkpoints.retained();
                 pin.acquire(files, log.committedPosition());
                 pin.addBases(retained, checkpoints, directory);
@@ -105,7 +105,7 @@ public final class LogPin implements AutoCloseable {
                     bases.add(new Base(summary.position(), summary.startPosition(), timeMs(summary), summary.bytes()));
                 }
             } catch (NoSuchFileException replaced) {
-                // a newer checkpoint has just replaced it; the other one will do
+                // just replaced by a newer checkpoint; the other one is enough
             }
         }
         if (bases.isEmpty()) {
@@ -228,7 +228,7 @@ public final class LogPin implements AutoCloseable {
         return null;
     }
 
-    /** Keeps the log open during the read. A closed file would pass for unreadable pages. */
+    /** Keeps the log open during the read. Reading a closed file would be mistaken for unreadable pages. */
     private synchronized <T> T whileOpen(Read<T> read) throws IOException {
         List<T> result = new ArrayList<>();
         try {

@@ -27,7 +27,7 @@ public final class LogReader {
     /** How many leading bytes of a record must be read to include its stored position. */
     private static final int PROBE_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
-    /** A located record is its position, and then its size and checksum in one long. */
+    /** A record's location takes two longs: its position, then its size and checksum. */
     public static final int LONGS_PER_LOCATION = 2;
 
     private final SegmentFiles files;

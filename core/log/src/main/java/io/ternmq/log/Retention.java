@@ -62,7 +62,7 @@ final class Retention {
         return begin;
     }
 
-    /** Returns the timestamp of the newest segment that began at an expired time, or {@link Long#MAX_VALUE}. */
+    /** Returns the timestamp of the newest segment whose first entry has expired, or {@link Long#MAX_VALUE}. */
     long newestExpiredBeginMs(LongPredicate isExpired) {
         Segment[] segments = files.all();
         long foundMs = Long.MAX_VALUE;
@@ -81,7 +81,6 @@ final class Retention {
         return foundMs;
     }
 
-    /** See {@link CommitLog#sealedPosition}. */
     long sealedPosition(long from, int countMax, long limit, long sealedBeforeMs) {
         long position = from;
         int count = 0;

@@ -57,7 +57,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         if (bytesPerSecond == 0 || nowMs < pausedUntilMs) {
             return false;
         }
-        long elapsedMs = Math.min(nowMs - lastMs, PASS_PAUSE_MS); // the first one would overflow the product
+        long elapsedMs = Math.min(nowMs - lastMs, PASS_PAUSE_MS); // capped to avoid an overflow in the first round
         long budget = Math.min(BUDGET_BYTES_MAX, elapsedMs * bytesPerSecond / 1000);
         if (budget < BUDGET_BYTES_MIN) {
             return false;

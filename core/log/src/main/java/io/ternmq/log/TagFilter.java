@@ -6,7 +6,6 @@ package io.ternmq.log;
  */
 @FunctionalInterface
 public interface TagFilter {
-    /** Matches every message. */
     TagFilter ALL = tagHash -> true;
 
     /**

@@ -28,7 +28,6 @@ final class UnreadablePages {
     private int count;
     private String reason = "";
 
-    /** A range from {@code begin} (inclusive) to {@code end} (exclusive). */
     record Range(long begin, long end) {}
 
     /**

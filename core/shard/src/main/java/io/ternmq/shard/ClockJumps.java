@@ -81,7 +81,9 @@ final class ClockJumps {
         return timeMs -> ageMs(known, timeMs, nowMs);
     }
 
-    /** Sets whether gaps outlive the server's retention time, as the messages of some topics do. */
+    /**
+     * Sets whether gaps are kept beyond the server's retention time, because some topics keep their messages longer.
+     */
     void keepOldGaps(boolean keeps) {
         keepsOldGaps = keeps;
     }

@@ -19,8 +19,8 @@ public final class RetentionHold {
     private RetentionHold() {}
 
     /**
-     * Appends the hold to a log that has no writer and is closed next, without a checkpoint. The record has the time of
-     * the entry before it, so that the time since then still counts as downtime.
+     * Appends the hold record to a log that has no writer and is then closed without a checkpoint. The record reuses
+     * the previous entry's timestamp, so that the time since then still counts as downtime.
      */
     public static void append(CommitLog log, long untilMs) {
         SettingPut record = new SettingPut(KEY, Long.toString(untilMs));

@@ -143,7 +143,7 @@ final class RetentionTask {
         return target != NONE && nowMs >= nextMs ? advance(nowMs, counting) + commandCount : commandCount;
     }
 
-    /** Abandons a trim that was planned for other settings, because it might delete what must now stay. */
+    /** Abandons a trim that was planned under other settings, because it might delete data that must now be kept. */
     private void restartIfChanged() {
         boolean isActive = expiry.isActive();
         LogSettings.RetentionPolicy policy = log.retention();

@@ -186,9 +186,9 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Has the enqueued commands processed. They run inline on the calling thread, unless the shard's own thread is
-     * awake or the work is too slow to run inline. Call only from a broker thread that is never interrupted, and never
-     * from a command's callback.
+     * Processes the enqueued commands. They run inline on the calling thread, unless the shard's own thread is awake or
+     * the work is too slow to run inline. Call only from a broker thread that is never interrupted, and never from a
+     * command's callback.
      */
     public void work() {
         if (!mailbox.isUnattended()) {

@@ -49,8 +49,8 @@ public interface ShardListener extends LogListener {
     default void retentionPaused(long bytes) {}
 
     /**
-     * No segment is deleted, because the retained message at the log position cannot be read. That lasts until it is
-     * read, expires or is purged, or until the disk is full. Called once per message.
+     * Retention is blocked, because the retained message at the log position cannot be read. No segment is deleted
+     * until the message becomes readable, expires or is purged, or the disk is full. Called once per message.
      */
     default void retentionBlocked(long position) {}
 }

@@ -132,9 +132,9 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * Makes the shard created from this log acknowledge a send as soon as its messages have their place in the log,
-     * before the commit. Acknowledged messages can then be lost if this node fails. Readers still see only committed
-     * messages.
+     * Makes the shard created from this log acknowledge a send as soon as its messages have been assigned log
+     * positions, before the commit. Acknowledged messages can then be lost if this node fails. Readers still see only
+     * committed messages.
      */
     public void enableEarlyAck() {
         earlyAck = true;

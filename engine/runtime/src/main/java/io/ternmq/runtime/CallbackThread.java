@@ -56,7 +56,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
         enqueue(callback, 1);
     }
 
-    /** Like {@link #execute} for each callback, but at the cost of one. Takes ownership of the list. */
+    /** Like {@link #execute} for each callback, but queues them as one task. Takes ownership of the list. */
     public void executeAll(List<Runnable> callbacks) {
         enqueue(new Group(callbacks), callbacks.size());
         wake();

@@ -47,7 +47,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     /**
      * @param server returns the server's state, which it creates if necessary; called on the loop
-     * @param serverIfUsed returns null instead of creating it; called on the loop
+     * @param serverIfUsed like {@code server}, but returns null instead of creating the state; called on the loop
      */
     MqttAdministration(
             EventLoop loop,
@@ -155,7 +155,7 @@ final class MqttAdministration implements ShardMqtt.Running {
         }
     }
 
-    /** Joins the short pages of several steps. */
+    /** Combines the short pages of several steps into one. */
     private static <T> Page<T> fill(Page.Request page, Function<Page.Request, Page<T>> parts) {
         List<T> items = new ArrayList<>();
         String next = page.after();
@@ -192,7 +192,7 @@ final class MqttAdministration implements ShardMqtt.Running {
                 onRejected(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
             }
         };
-        // A closing shard waits for its admin calls, so a call must not outwait the loop.
+        // A closing shard waits for its admin calls, so a call must stop waiting once the loop has stopped.
         GenericFutureListener<Future<Object>> stopped = end -> callback.onUnknown("MQTT has stopped on this node");
         loop.terminationFuture().addListener(stopped);
         try {

@@ -61,8 +61,7 @@ public final class RemotingServer implements AutoCloseable {
                     messaging);
             contexts.put(loop, context);
         }
-        // The first run links its lambdas. At startup they come from the class data archive, which never sees a later
-        // run.
+        // Run once at startup, so that its lambdas are included in the class data archive.
         messaging.sweep();
         idleCheck = listeners
                 .loops()
@@ -73,7 +72,7 @@ public final class RemotingServer implements AutoCloseable {
         this.initializer = channel -> {
             LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
             var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
-            if (ShardDialer.Origin.of(channel) == null) { // a gateway has ended its client's TLS
+            if (ShardDialer.Origin.of(channel) == null) { // the gateway has already terminated the client's TLS
                 channel.pipeline().addLast(tls.newHandler(false, admissionControl::admitTls));
             }
             channel.pipeline().addLast(decoder, new RemotingConnectionHandler(context, decoder, warnings));

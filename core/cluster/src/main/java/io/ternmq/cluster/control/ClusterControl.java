@@ -32,7 +32,7 @@ public final class ClusterControl implements AutoCloseable {
     /** Each attempt interrupts clients for an election. */
     private static final int TRANSFER_ATTEMPTS_MAX = 3;
 
-    /** Enough rounds to wait out an election at the default election timeout. */
+    /** Enough polling rounds to outlast an election at the default election timeout. */
     private static final int ELECTION_ROUNDS_MAX = 8;
 
     private static final long ELECTION_ROUND_MS = 400;
@@ -166,7 +166,7 @@ public final class ClusterControl implements AutoCloseable {
             if (status != null && status.serves()) {
                 return;
             }
-            // The target knows of a later term once it follows a new leader.
+            // Once the target follows a new leader, it reports a later term.
             if (status != null && status.applied().term() > requestedTerm && attempts < TRANSFER_ATTEMPTS_MAX) {
                 long term = requestTransfer(target);
                 if (term >= 0) {

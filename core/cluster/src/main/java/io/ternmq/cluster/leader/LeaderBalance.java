@@ -75,8 +75,8 @@ public final class LeaderBalance {
     }
 
     /**
-     * Returns whether a successor would serve at once and keep the shard. A node without free space would transfer
-     * leadership straight back, and so would one of an older version; see {@link UpgradeTakeover}.
+     * Returns whether the successor could serve immediately and stay leader. A node without free disk space would
+     * transfer leadership straight back, and so would a node of an older version; see {@link UpgradeTakeover}.
      */
     public static boolean canLead(NodeStatus successor) {
         return successor.phase() == NodeStatus.Phase.STARTED && successor.freeBytes() > DiskMonitor.MARGIN_BYTES;

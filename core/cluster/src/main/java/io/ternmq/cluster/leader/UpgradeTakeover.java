@@ -4,8 +4,8 @@ import io.ternmq.cluster.peer.NodeStatus;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Decides when a follower takes a shard over from a leader of an older version. Such a leader cannot exchange requests
- * with the leaders of other shards that run this version, so the first upgraded node takes all shards at once.
+ * Decides when a follower takes over leadership from a node of an older version. An older leader cannot exchange
+ * requests with the upgraded leaders of other shards, so the first upgraded node takes over all shards at once.
  * Single-threaded.
  */
 public final class UpgradeTakeover {

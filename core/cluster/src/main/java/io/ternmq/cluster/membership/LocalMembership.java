@@ -102,7 +102,7 @@ public final class LocalMembership {
         return isNew;
     }
 
-    /** Follows configuration changes, so that a restart knows the current members. */
+    /** Stores configuration changes, so that a restart knows the current members. */
     public synchronized void update(RaftGroup group) throws IOException {
         NodeMembership before = current;
         if (before != null
@@ -115,7 +115,7 @@ public final class LocalMembership {
     }
 
     /**
-     * Keeps a node from voting after it has lost Raft state that it had acknowledged. Call before Ratis starts.
+     * Prevents a node from voting after it has lost Raft state that it had acknowledged. Call before Ratis starts.
      *
      * @param appliedIndex the last Raft index that the shard's log has on disk
      * @throws IOException when the state is lost and no other member is known

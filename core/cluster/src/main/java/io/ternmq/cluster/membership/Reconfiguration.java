@@ -47,7 +47,7 @@ public final class Reconfiguration {
     public record Leader(RaftPeer peer, long term, RaftGroup group) {}
 
     /**
-     * Finds the leader, also when it is missing from an outdated list of members.
+     * Finds the leader, even if an outdated member list does not include it.
      *
      * @throws NoLeaderException when there is none now
      */

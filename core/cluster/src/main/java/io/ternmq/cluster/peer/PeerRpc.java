@@ -36,7 +36,7 @@ public enum PeerRpc {
     /** Requests the node to add a replica: it starts copying the shard and reports its state. */
     TAKE("io.ternmq.Replica", "Take"),
 
-    /** Returns a fingerprint of the log that the node brings to a bootstrap; empty for an empty log. */
+    /** Returns a fingerprint of the log with which the node would bootstrap; empty for an empty log. */
     DATA("io.ternmq.BootstrapData", "Summary"),
 
     /** Compares or shares the encryption key for user secrets: {@code ShardHost.respondToKeyRequest}. */

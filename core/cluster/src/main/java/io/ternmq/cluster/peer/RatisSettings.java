@@ -27,8 +27,8 @@ public final class RatisSettings {
     private static final int HEAP_PER_SEGMENT = 24;
 
     /**
-     * Preallocated zeros spare small entries an fsync of the file's metadata, but reach the disk before the entries do.
-     * An entry of this size or more is written only once.
+     * Preallocating with zeros avoids an fsync of the file's metadata for small entries, but writes each byte twice. An
+     * entry of this size or more is written only once.
      */
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("256KB");
 

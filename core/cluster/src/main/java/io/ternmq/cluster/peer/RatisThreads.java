@@ -49,7 +49,7 @@ public final class RatisThreads {
     /** Call while the member initializes its state machine; it accepts no entries yet. */
     public static void beforeStart(RaftServer.Division member) {
         write(member, "serverExecutor", SHARED);
-        // Ratis blocks the caller until this executor has run the task, so another thread gains nothing.
+        // Ratis blocks the caller until this executor has run the task, so a separate thread has no benefit.
         write(member, "clientExecutor", new BorrowedExecutor(Runnable::run));
 
         // A follower chains its appends on this future. Each stage only submits the append to the server executor, but
@@ -144,7 +144,7 @@ public final class RatisThreads {
         }
     }
 
-    /** A future whose asynchronous stages, and theirs in turn, run on the thread that completes or adds them. */
+    /** A future whose asynchronous stages, including nested ones, run on the thread that completes or adds them. */
     private static final class InlineFuture<T> extends CompletableFuture<T> {
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {

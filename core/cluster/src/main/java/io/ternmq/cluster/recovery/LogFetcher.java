@@ -112,7 +112,7 @@ public final class LogFetcher {
             throw new SourceUnavailableException("its log diverges from the local log");
         } finally {
             if (isCopy && !isComplete) {
-                clear(); // the source's log has moved on, so the partial copy cannot be resumed
+                clear(); // the source's log has advanced, so the partial copy cannot be resumed
             }
         }
         if (isCopy || source.flushed().index() > appliedIndexTracker.flushed().index()) {

@@ -20,7 +20,6 @@ public final class EventQueue {
     /** This node has lost leadership. */
     record Lost() implements Event {}
 
-    /** A task to run on the replica thread. */
     record Task(Runnable work) implements Event {}
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();

@@ -57,7 +57,7 @@ public interface ShardHost {
     void failed(String reason, Throwable cause);
 
     /**
-     * Takes a stream on which another node forwards requests for this shard. Any thread.
+     * Accepts a stream on which another node forwards requests for this shard. Any thread.
      *
      * @throws UnsupportedOperationException if the host serves no such requests
      */

@@ -28,7 +28,7 @@ public enum NodeRole {
     VOTER,
     /** As {@link #VOTER}, while Ratis is stopped after a failure. */
     SUSPENDED,
-    /** Shuts down, or has done so. */
+    /** Shutting down, or stopped. */
     STOPPING;
 
     public boolean canTransitionTo(NodeRole next) {

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node from {@code UNATTACHED} to its role: bootstraps a Raft group, joins one, observes one, or resumes the
+ * Moves a node from {@code UNATTACHED} to its role: bootstraps a Raft group, joins one, observes one, or resumes the
  * stored membership. Also turns an observer into a replica.
  */
 public final class NodeStartup implements AutoCloseable {

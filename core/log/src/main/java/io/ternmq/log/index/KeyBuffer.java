@@ -22,7 +22,7 @@ final class KeyBuffer implements AutoCloseable {
     private final UnsafeBuffer entries;
     private final int capacity;
     private volatile int generation;
-    /** Set with release semantics, which spares the shard thread a fence per key. */
+    /** Set with release semantics, which avoids a memory fence per key on the shard thread. */
     private final AtomicInteger count = new AtomicInteger();
 
     private volatile boolean sealed;

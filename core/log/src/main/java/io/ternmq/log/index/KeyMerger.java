@@ -91,7 +91,6 @@ final class KeyMerger {
         return smallest.prefix == KeyRunLayout.PREFIX_END ? null : smallest;
     }
 
-    /** A run being read sequentially. */
     private static final class Source {
         private final KeyRun run;
         private final KeyRunSpan span;

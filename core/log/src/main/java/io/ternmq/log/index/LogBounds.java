@@ -8,7 +8,10 @@ public interface LogBounds {
     /** Returns the first retained position. Entries before it are deleted. Never decreases. */
     long startPosition();
 
-    /** Returns the offset before which a queue's messages are deleted wherever they are stored; 0 for most queues. */
+    /**
+     * Returns the offset below which a queue's messages count as deleted, even if the log still has them; 0 for most
+     * queues.
+     */
     default long firstOffset(int queueNo) {
         return 0;
     }

@@ -21,7 +21,6 @@ final class MovedEntries {
     private final BlockAllocator allocator;
     private final Queue<Move> pending = new ArrayDeque<>();
 
-    /** A message's new location. */
     record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) {}
 
     MovedEntries(Blocks blocks, BlockAllocator allocator) {

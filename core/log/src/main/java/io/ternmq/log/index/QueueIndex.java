@@ -244,14 +244,14 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Returns an offset from which all of the queue's messages are stored at or after the log position. Messages at
-     * lower offsets may be stored before the position. Thread-safe.
+     * Returns an offset such that all of the queue's messages from there on are stored at or after the log position.
+     * Messages at lower offsets may be stored before the position. Thread-safe.
      */
     public long endBefore(int queueNo, long position) {
         return views.endBefore(queueNo, position);
     }
 
-    /** Returns an offset from which no message of the queue was moved; 0 if none was. Thread-safe. */
+    /** Returns an offset at and above which no message of the queue was moved; 0 if none was moved. Thread-safe. */
     public long movedEnd(int queueNo) {
         RowChunk chunk = rows.chunkOf(queueNo);
         return chunk == null ? 0 : chunk.ascendingFrom(queueNo & RowChunk.ROW_MASK);

@@ -151,7 +151,7 @@ final class QueueViews {
         return min < chunk.ascendingFrom(row) ? min : firstAtOrAfter(chunk, row, min, end, bounds.startPosition());
     }
 
-    /** Returns an offset from which all of the queue's entries are at or after the log position. */
+    /** Returns an offset such that all of the queue's entries from there on are at or after the log position. */
     long endBefore(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {

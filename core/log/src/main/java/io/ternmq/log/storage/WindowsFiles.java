@@ -29,7 +29,7 @@ final class WindowsFiles {
 
     static final int ATTEMPT_COUNT_MAX = 10;
 
-    /** Doubles after each attempt, so all pauses together take a second. */
+    /** The first retry pause. It doubles after each attempt, and all pauses together take a second. */
     private static final long FIRST_PAUSE_NS = 2_000_000;
 
     /** A rename or a deletion. */
@@ -40,8 +40,8 @@ final class WindowsFiles {
     private WindowsFiles() {}
 
     /**
-     * Java cannot open a directory on Windows. NTFS writes all changes of names to one journal in order, so the fsync
-     * of a new file also makes the earlier creations, renames and deletions durable.
+     * Java cannot open a directory on Windows. NTFS journals all directory changes in order, so the fsync of a new file
+     * also makes earlier creations, renames and deletions durable.
      */
     static void fsyncDirectory(Path directory) throws IOException {
         Path file = directory.resolve(

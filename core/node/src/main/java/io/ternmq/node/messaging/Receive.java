@@ -20,7 +20,7 @@ public final class Receive {
 
     private static final int BULK_COUNT_MAX = 2_048;
 
-    /** A little less than makes a connection unwritable, so that one response does not hold up the next. */
+    /** Slightly below the size that makes a connection unwritable, so that one response does not delay the next. */
     private static final int BULK_BYTES_MAX = 480 << 10;
 
     private final Profile profile;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads records of the metadata shard's internal topics, blocking on a cold disk. An instance belongs to one thread.
- * The event loop reads only a few small records, to keep a lookup and its decision in one turn; for more, see
+ * The event loop reads only a few small records, to keep a lookup and its decision in one task; for larger reads, see
  * {@link StateStore#offload}.
  */
 public final class LocalReads {

@@ -106,8 +106,8 @@ public final class Publisher {
     }
 
     /**
-     * Only the messages of one shard are in order. Sparkplug numbers those of an edge node across all its topics,
-     * {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, so they must share a home.
+     * Only the messages of one shard are in order. Sparkplug numbers an edge node's messages across all its topics,
+     * {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, so they must go to the same shard.
      */
     private static String orderingKey(String name) {
         List<String> levels = name.startsWith(SPARKPLUG) ? TopicFilter.split(name) : List.of();

@@ -107,7 +107,10 @@ public final class StateStore {
         return new PagedMap(this, name, context::nowMs);
     }
 
-    /** Returns whether the first page may be written. In a cluster it is false at first; ask only when that is needed. */
+    /**
+     * Returns whether the first page may be written. In a cluster, the first call returns false and starts a check of
+     * the other nodes, so call it only when a page is needed.
+     */
     public boolean mayBeginPaging() {
         return upgrade.isOpen();
     }

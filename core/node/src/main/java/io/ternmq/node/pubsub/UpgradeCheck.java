@@ -2,10 +2,10 @@ package io.ternmq.node.pubsub;
 
 import org.jspecify.annotations.Nullable;
 
-/** A service of a cluster node's metadata shard: whether every node that could lead it can read MQTT's pages. */
+/** Checks whether every node that could lead the metadata shard can read MQTT's pages. */
 @FunctionalInterface
 public interface UpgradeCheck {
-    /** Returns null if they all can, or else which node may not. Blocks while it asks them. */
+    /** Returns null if all nodes can, or else describes a node that may be too old. Blocks while it asks them. */
     @Nullable
     String problem();
 }

@@ -76,7 +76,7 @@ public final class HostAddress {
         return encodedLength();
     }
 
-    /** Returns whether this is an IPv4 address, and the one that is encoded at the index. */
+    /** Returns whether this is an IPv4 address that equals the one encoded at the index. */
     boolean isIpv4At(DirectBuffer buffer, int index, int hostBytes) {
         return hostBytes == Long.BYTES && !isIpv6() && buffer.getLong(index, ByteOrder.BIG_ENDIAN) == encodedIpv4;
     }

@@ -27,7 +27,7 @@ public final class RecordTemplate {
 
     private final byte[] properties = new byte[RECORD_BYTES_MAX];
     private final UnsafeBuffer propertiesView = new UnsafeBuffer(properties);
-    /** What lies between the body and the sender's properties. */
+    /** The bytes between the body and the sender's properties. */
     private byte[] middle = {};
 
     private int propertiesBytes = UNSET;
@@ -39,13 +39,13 @@ public final class RecordTemplate {
     private int reconsumeTimes;
     private long preparedTransactionOffset;
 
-    /** Forgets the earlier record. */
+    /** Discards the template. */
     public void clear() {
         propertiesBytes = UNSET;
     }
 
     /**
-     * Takes the record that was encoded from the fields as the earlier one.
+     * Uses the record that was encoded from the fields as the template.
      *
      * @param keyIndex where the value of the unique key starts in the fields' properties
      */
@@ -71,7 +71,7 @@ public final class RecordTemplate {
         encoded.getBytes(index + middleAt, middle);
     }
 
-    /** Returns the length of the message's record, or 0 if the message is not like the earlier one. */
+    /** Returns the length of the message's record, or 0 if the message does not match the template. */
     public int measure(MessageFields fields) {
         if (fields.propertiesBytes().capacity() != propertiesBytes
                 || fields.bodyLength() > RECORD_BYTES_MAX - bodyAt - middle.length - propertiesBytes

@@ -5,10 +5,8 @@ import java.util.Set;
 
 /** Naming rules for topics and groups, and the reserved names. */
 public final class Names {
-    /** Prefix of a group's retry topic. */
     public static final String RETRY_PREFIX = "%RETRY%";
 
-    /** Prefix of the topic that holds a group's dead letters. */
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
     /** The template for auto-created topics; RocketMQ clients use this name. */
@@ -39,8 +37,8 @@ public final class Names {
     private static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
 
     /**
-     * Holds the messages of MQTT topics whose first level has no topic of its own. The name is internal, so that no
-     * grant with a wildcard applies to it.
+     * Holds the messages of MQTT topics whose first level has no topic of its own. It counts as an internal topic, so
+     * that wildcard grants do not apply to it.
      */
     public static final String DEVICES_TOPIC = INTERNAL_PREFIX + "DEVICES";
 

@@ -20,7 +20,6 @@ public sealed interface RetryPolicy {
      */
     long delayMs(int retries);
 
-    /** The default policy. */
     record Classic() implements RetryPolicy {
         private static final long[] MILLIS = {
             10_000, 30_000, 60_000, 120_000, 180_000, 240_000, 300_000, 360_000, 420_000, 480_000, 540_000, 600_000,

@@ -29,7 +29,7 @@ public abstract class AwaitMessages extends Command {
         decision.await(this);
     }
 
-    /** Returns whether the client has gone. Abandoned waiters are removed lazily. */
+    /** Returns whether the client has disconnected. Abandoned waiters are removed lazily. */
     public abstract boolean isAbandoned();
 
     public final int queueNo() {

@@ -5,9 +5,7 @@ package io.ternmq.shard.command;
  * until all protocols handle it. A protocol without a matching code maps by {@link Kind}.
  */
 public enum ErrorCode {
-    /** The topic does not exist. */
     UNKNOWN_TOPIC(Kind.NOT_FOUND),
-    /** The group does not exist. */
     UNKNOWN_GROUP(Kind.NOT_FOUND),
     /** No message with that id exists. */
     UNKNOWN_MESSAGE(Kind.NOT_FOUND),
@@ -65,7 +63,6 @@ public enum ErrorCode {
         INVALID,
         /** More privileges or a configuration change are required. */
         FORBIDDEN,
-        /** The resource does not exist. */
         NOT_FOUND,
         /** Retry shortly. */
         BUSY,

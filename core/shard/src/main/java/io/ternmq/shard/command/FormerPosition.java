@@ -22,7 +22,8 @@ import org.agrona.collections.LongArrayList;
  * position and its position before the latest move to the current position.
  *
  * <p>The record of a committed transactional message has no field for its commit position, because it holds the half
- * message's position. Every move therefore passes it on in two more keys: its hash, and the position itself.
+ * message's position. Every move therefore preserves the commit position in two additional index keys: its hash and the
+ * position itself.
  */
 public final class FormerPosition {
     /**
@@ -65,9 +66,10 @@ public final class FormerPosition {
     }
 
     /**
-     * Returns the position at which a message entered its queue. It leads to the message after any number of moves,
-     * and ascends with the offset. It differs from {@link #first} only for a committed transactional message. If such a
-     * message was moved, its log entry is read; if that is corrupt or unreadable, the result is the current position.
+     * Returns the position at which a message entered its queue. It still resolves to the message after any number of
+     * moves, and increases with the offset. It differs from {@link #first} only for a committed transactional message.
+     * If such a message was moved, its log entry is read; if that is corrupt or unreadable, the result is the current
+     * position.
      */
     public static long origin(LogReader reader, QueueIndex queues, int queueNo, MessageRecord record) {
         if (record.preparedTransactionOffset() == 0 || record.queueOffset() >= queues.movedEnd(queueNo)) {
@@ -76,7 +78,7 @@ public final class FormerPosition {
         if (!isCommitted(record)) {
             return first(record);
         }
-        try (ReadScratch scratch = new ReadScratch()) { // the caller's holds the record
+        try (ReadScratch scratch = new ReadScratch()) { // the caller's buffer holds the record
             long[] keys = reader.movedKeyHashes(record.position(), scratch);
             for (int i = keys.length - 1; i > 0; i--) { // from the end, because the sender's keys come first
                 if (keys[i - 1] == hash(Long.reverse(keys[i]))) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Preserves the latest message per key when retention deletes part of the log. It scans that part and moves the
- * messages to keep, which means copying them to the end of the log with unchanged queue offsets. With retention per topic, it moves the messages of all other queues that have not expired, too. Shard thread only, except
- * {@link #scan}.
+ * messages to keep, which means copying them to the end of the log with unchanged queue offsets. With retention per
+ * topic, it also moves the unexpired messages of all other queues. Shard thread only, except {@link #scan}.
  */
 public final class Compaction implements Relocator {
     /** The usual size of a moved message's row in its entry's table. */
@@ -39,13 +39,14 @@ public final class Compaction implements Relocator {
      */
     private static final int COUNT_MAX = 64;
 
-    /** The count limit when all retained messages are moved, which mostly lie next to each other. */
+    /** The count limit per command when all retained messages are moved. Those are mostly adjacent in the log. */
     private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
     /**
      * Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. With
-     * retention per topic it is kept until the disk is full, and tried once per timeout, because each try may block.
+     * retention per topic, it is instead kept until the disk is full, and retried only once per timeout, because each
+     * attempt may block.
      */
     private static final long RETRY_INTERVAL_MS = 1_000;
 
@@ -148,7 +149,7 @@ public final class Compaction implements Relocator {
     }
 
     /**
-     * What a scan has found.
+     * The result of a scan.
      *
      * @param bytes the size of the messages to move
      * @param keptBytes the part of them that is not subject to compaction
@@ -164,7 +165,7 @@ public final class Compaction implements Relocator {
                 : new Found(current.liveBytes(), current.keptBytes(), current.cost());
     }
 
-    /** Returns the position of the last message whose read errors held up a trim beyond the timeout, or -1. */
+    /** Returns the position of the last message whose read errors blocked a trim for longer than the timeout, or -1. */
     public long blockedPosition() {
         return blockedPosition;
     }

@@ -131,7 +131,7 @@ final class CompactionScan {
         return liveBytes;
     }
 
-    /** Returns the part of {@link #liveBytes} that was retained whatever its key. */
+    /** Returns the part of {@link #liveBytes} that was retained regardless of its key. */
     long keptBytes() {
         return keptBytes;
     }

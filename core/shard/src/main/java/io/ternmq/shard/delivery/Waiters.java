@@ -95,7 +95,7 @@ public final class Waiters {
         return count == 0;
     }
 
-    /** Wakes the waiters whose clients have gone, and returns their count. */
+    /** Wakes the waiters whose clients have disconnected, and returns their count. */
     public int wakeAbandoned() {
         List<Waiting> abandoned = byQueue.values().stream()
                 .flatMap(List::stream)

@@ -54,7 +54,9 @@ final class DeliveryBatch {
                 && request.membership() == null;
     }
 
-    /** Returns whether the request's leases are plain: not renewed, cached, recorded one by one or held in a lane. */
+    /**
+     * Returns whether the request's leases are plain: not renewed, cached, recorded one by one or assigned to a lane.
+     */
     boolean allowsRanges() {
         return allowsRanges;
     }

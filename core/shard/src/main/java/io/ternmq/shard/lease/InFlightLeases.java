@@ -48,7 +48,7 @@ final class InFlightLeases {
         rangedCount++;
     }
 
-    /** Removes those of the messages that are in a range with this pop time, and returns their number. */
+    /** Removes the given messages if they are in a range with this pop time, and returns how many were removed. */
     int removeRanged(long[] offsets, long popTimeMs) {
         int before = rangedCount;
         LeaseRange range = null;

@@ -18,7 +18,10 @@ public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {
         return new LeaseHandle(queue, offsets, newPopTimeMs);
     }
 
-    /** Returns the topic that stores a message that the group received from a topic, at first or as a retry. */
+    /**
+     * Returns the topic that stores a message that the group received from a topic: that topic itself, or the retry
+     * topic.
+     */
     public static String storedTopic(String group, String topic, boolean isRetry) {
         return isRetry ? Names.retryTopic(group) : topic;
     }

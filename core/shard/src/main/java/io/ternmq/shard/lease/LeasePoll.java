@@ -16,7 +16,6 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
     public static final int ANY_QUEUE = -1;
 
     public enum Result {
-        /** Messages were found. */
         FOUND,
         /** No message arrived before the deadline. */
         NOTHING,
@@ -92,7 +91,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return result;
     }
 
-    /** Returns whether the client has gone. Abandoned requests are removed lazily. */
+    /** Returns whether the client has disconnected. Abandoned requests are removed lazily. */
     public abstract boolean isAbandoned();
 
     /** Tries to satisfy the request, and returns whether messages were found. */

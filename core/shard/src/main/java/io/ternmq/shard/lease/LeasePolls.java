@@ -187,7 +187,7 @@ final class LeasePolls {
         end(wait);
     }
 
-    /** Ends the waits of clients that have gone, and returns their count. */
+    /** Ends the waits of disconnected clients, and returns their count. */
     int endAbandoned() {
         int before = waitingCount;
         topics.forEach(topic -> {

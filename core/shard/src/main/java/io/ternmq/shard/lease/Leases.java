@@ -399,7 +399,7 @@ public final class Leases {
         return waits.waitingBytes();
     }
 
-    /** Ends the waits of clients that have gone, and returns their count. */
+    /** Ends the waits of disconnected clients, and returns their count. */
     public int endAbandonedWaits() {
         return waits.endAbandoned();
     }

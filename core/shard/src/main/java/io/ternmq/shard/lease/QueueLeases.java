@@ -256,7 +256,7 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Acknowledges those of the handle's messages that are in a range, and returns whether that was all of them. */
+    /** Acknowledges the handle's messages that are in a range, and returns whether all of them were. */
     boolean acknowledgeRanged(LeaseHandle handle) {
         int count = open.removeRanged(handle.offsets(), handle.popTimeMs());
         if (count > 0) {
@@ -461,7 +461,9 @@ final class QueueLeases implements LeasedQueue {
         return journal.recordBytes(open.size());
     }
 
-    /** Returns the lease changes since the last record. Messages are recorded one by one, so no range outlasts this. */
+    /**
+     * Returns the lease changes since the last record. Messages are recorded one by one, so this splits every range.
+     */
     LeasesChanged toRecord(long nowMs) {
         changed = false;
         return journal.toRecord(open.all(), nowMs);

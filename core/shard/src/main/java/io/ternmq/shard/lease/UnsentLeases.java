@@ -70,7 +70,6 @@ public final class UnsentLeases {
         return new LeaseHandle(new QueueRef(group, leased.topic(), leased.queueId()), offsets, popTimeMs);
     }
 
-    /** Ignores the result. */
     private static final class NoOpOutcome<T> implements Outcome<T> {
         @Override
         public void onCommitted(T result) {}

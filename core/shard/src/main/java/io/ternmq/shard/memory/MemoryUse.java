@@ -10,7 +10,7 @@ public enum MemoryUse {
     LEASES(5, "unacknowledged messages and partitions being consumed"),
     /** The fixed cost of each open connection or stream. */
     CONNECTIONS(8, "connections"),
-    /** The fixed cost of MQTT connections for which the other uses lend part of their reserves. */
+    /** The fixed cost of MQTT connections, borrowed from the unused reserves of the other uses. */
     BORROWED(0, "connections"),
     /** Non-persistent state registered by a connected client. */
     SUBSCRIPTIONS(4, "subscriptions, group members and wills"),

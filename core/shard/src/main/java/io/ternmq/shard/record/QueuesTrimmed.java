@@ -13,7 +13,7 @@ public record QueuesTrimmed(String topic, List<First> queues) implements Control
         queues = List.copyOf(queues);
     }
 
-    /** A queue's first offset from now on. */
+    /** A queue's new first offset. */
     public record First(int queueId, long offset) {}
 
     @Override

@@ -22,7 +22,6 @@ public record TopicDeleted(String topic, int[] queueNos) implements ControlRecor
         return new TopicDeleted(in.string(), in.ints());
     }
 
-    /** Shown in log dumps. */
     @Override
     public String toString() {
         return "TopicDeleted[topic=" + topic + ", queueNos=" + QueueNumbers.show(queueNos) + "]";

@@ -29,7 +29,6 @@ public record TopicPut(TopicConfig config, int[] queueNos) implements ControlRec
         return new TopicPut(config, in.ints());
     }
 
-    /** Shown in log dumps. */
     @Override
     public String toString() {
         return "TopicPut[config=" + config + ", queueNos=" + QueueNumbers.show(queueNos) + "]";

@@ -22,7 +22,7 @@ public final class ExpiredCounts {
     /** A group and a topic that it consumes. */
     public record Pair(String group, String topic) {}
 
-    /** Returns the offset at which a queue is about to begin; 0 if it does not change. */
+    /** Returns a queue's new first offset; 0 if it does not change. */
     interface NextFirst {
         long of(Topic topic, int queueId);
     }
@@ -36,7 +36,7 @@ public final class ExpiredCounts {
         return Map.copyOf(counts);
     }
 
-    /** Counts what is lost if the segments before the position are deleted as they are. */
+    /** Counts the unconsumed messages that are lost if the segments before the position are deleted without copying. */
     public void beforeTrim(long position, Decision decision) {
         count(decision, (topic, queueId) -> {
             int queueNo = topic.queueNo(queueId);

@@ -34,13 +34,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes expired messages by advancing the first offsets of their queues. While it is active it does so for all
- * topics, because segments are then no longer deleted by their age. Shard thread only, except {@link #survey}.
+ * topics, because segments are then no longer deleted by age. Shard thread only, except {@link #survey}.
  */
 public final class Expiry {
-    /** What a record of this class leaves free, so that the log can still be trimmed. */
+    /** The disk space that this class's records leave free, so that the log can still be trimmed. */
     static final long SPARE_BYTES = 4_096;
 
-    /** Exists while this class is active: {@value #OPEN}, or the position that the log's start must reach first. */
+    /**
+     * A setting that exists while this class is active. Its value is {@value #OPEN}, or the position that the log start
+     * must reach before this class becomes inactive.
+     */
     private static final SettingKey UNTIL = new SettingKey(SettingKey.RETENTION, "until");
 
     private static final String OPEN = "open";
@@ -48,7 +51,10 @@ public final class Expiry {
     private static final long PAUSE_MS = 10;
     private static final long PEER_WAIT_MS = 5_000;
 
-    /** The server's retention time is enforced in steps of this fraction of it, so that it takes few records. */
+    /**
+     * The server's retention time is enforced in this many steps per retention period, which keeps the number of
+     * records low.
+     */
     private static final int SERVER_TIME_STEPS = 64;
 
     private static final int ENTRIES_PER_COPY = 1_024;
@@ -71,21 +77,21 @@ public final class Expiry {
     private long nextMs = Long.MAX_VALUE;
 
     /**
-     * The result of a survey.
+     * The result of a survey, which is one pass over all queues.
      *
      * @param startPosition the start of the log when the survey began
      * @param logBytes the size of the log then
      * @param retainedBytes the size of the retained and waiting messages, without half messages and without the latest
      *     messages per key that only compaction keeps
-     * @param ownBytes the part of them that belongs to topics with their own retention
+     * @param ownBytes the part of the retained bytes that belongs to topics with their own retention
      * @param compactBefore by queue number, the offset before which a compacted queue's messages have expired
      */
     record Totals(
             long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
 
     /**
-     * Precedes a survey. The offsets are read before the other shards are asked, so that a group which starts there
-     * meanwhile misses only what was consumed before it started.
+     * Queries the other shards for groups before a survey. The local offsets are read first, so that a group that
+     * starts in another shard meanwhile misses only messages consumed before its start.
      */
     private record PeerCheck(Map<Topic, long[]> consumed, CompletableFuture<Set<String>> heldTopics, long deadlineMs) {}
 
@@ -108,7 +114,9 @@ public final class Expiry {
         peers = newPeers;
     }
 
-    /** Returns whether segments may hold messages that must outlive them, or that were purged. */
+    /**
+     * Returns whether segments may hold purged messages, or messages that must be kept after the segment is deleted.
+     */
     public boolean isActive() {
         return state.topics().hasOwnRetention() || state.settings().get(UNTIL) != null;
     }
@@ -149,15 +157,15 @@ public final class Expiry {
         nextMs = 0;
     }
 
-    /** Lets nothing expire before the time. */
+    /** Suspends expiry until the given time. */
     public void postpone(long untilMs) {
         seenVersion = state.topics().retentionVersion();
         nextMs = untilMs;
     }
 
     /**
-     * Lowers first offsets that lie beyond the ends of their queues, where they would hide new messages. That happens
-     * only if corruption has cost a queue its last messages. Call before any message is appended.
+     * Lowers first offsets that are beyond the ends of their queues, where they would hide new messages. That happens
+     * only if a queue's last messages were lost to corruption. Call before any message is appended.
      */
     public void repair(Consumer<Command> executor) {
         List<QueuesTrimmed> repairs = new ArrayList<>();
@@ -236,7 +244,7 @@ public final class Expiry {
         log.wakeBackground();
     }
 
-    /** Asks only about the topics that have consumed messages left. */
+    /** Queries only the topics that still store consumed messages. */
     private PeerCheck askPeers(Decision decision) {
         Map<Topic, long[]> consumed = new HashMap<>();
         Map<String, Set<String>> groups = new HashMap<>();
@@ -260,7 +268,10 @@ public final class Expiry {
                 decision.nowMs() + PEER_WAIT_MS);
     }
 
-    /** A group with offsets only in other shards needs all messages of this one, and so may an unreachable shard's. */
+    /**
+     * A group with offsets only in other shards still needs all messages of this shard. An unreachable shard may have
+     * such a group.
+     */
     private Map<String, long[]> consumedEverywhere(PeerCheck check) {
         Map<String, long[]> consumed = new HashMap<>();
         check.heldTopics().cancel(false);
@@ -280,7 +291,9 @@ public final class Expiry {
         return topic == state.topics().get(topic.name());
     }
 
-    /** A topic without a time of its own loses no message that deleting whole segments by age would have kept. */
+    /**
+     * A topic without its own retention time keeps every message that segment-level retention by age would have kept.
+     */
     private Survey.Rules rules(long nowMs, LogSettings.RetentionPolicy server) {
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
         long segmentMs = log.segmentExpiryMs(timeMs -> ageMs.applyAsLong(timeMs) > server.ageMs());
@@ -292,8 +305,8 @@ public final class Expiry {
     }
 
     /**
-     * Returns the lowest committed offsets of the topics that keep messages until they are consumed. A topic without
-     * a group is left out, and a group without a valid offset in a queue needs all of that queue.
+     * Returns the lowest committed offsets of the topics that keep messages until they are consumed. A topic without a
+     * group is left out. If a group has no valid offset in a queue, nothing in that queue counts as consumed.
      */
     private Map<String, long[]> consumed(Decision decision) {
         Map<String, long[]> lowest = new HashMap<>();
@@ -334,7 +347,10 @@ public final class Expiry {
                 Map.copyOf(compactBefore));
     }
 
-    /** Discards the tallies of topics that were changed, or whose groups went back, while the survey was running. */
+    /**
+     * Discards the tallies of topics that were changed, or whose groups' offsets were rewound, while the survey was
+     * running.
+     */
     private void plan(Decision decision, List<QueuesTrimmed> records, Map<Integer, Long> compactBefore) {
         Map<String, long[]> consumed = consumed(decision);
         tallies.values().removeIf(tally -> !isCurrent(tally.topic()) || hasGoneBack(tally, consumed));
@@ -351,7 +367,7 @@ public final class Expiry {
                     records.add(record);
                     trimmed.put(record.topic(), tally);
                 } else {
-                    tallies.remove(record.topic()); // the next survey must decide afresh
+                    tallies.remove(record.topic()); // the next survey must decide again
                 }
             }
         }
@@ -387,7 +403,10 @@ public final class Expiry {
         return firsts;
     }
 
-    /** Without own retention, this class stays active until the log has lost all that was written so far. */
+    /**
+     * After the last topic drops its own retention, this class stays active until all data written so far has been
+     * trimmed.
+     */
     private void updateActivity(Decision decision) {
         String until = state.settings().get(UNTIL);
         if (!decision.hasSpace(Decision.RECORDS_BYTES)) {

@@ -21,9 +21,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the segments to delete while {@link Expiry} is active. The oldest segments go if little in them is retained,
- * or if the log is larger than twice what is retained plus one segment. A lap through the whole log then copies what
- * is retained once and frees at least as much, so no more is copied than was written. Shard thread only.
+ * Chooses the segments to delete while {@link Expiry} is active. The oldest segments are deleted if they hold little
+ * retained data, or if the log is larger than twice the retained data plus one segment. One pass through the whole log
+ * (a lap) then copies the retained data once and frees at least as much, so no more is copied than was written. Shard
+ * thread only.
  */
 public final class LogPace {
     /** No trim is due. */
@@ -34,18 +35,24 @@ public final class LogPace {
 
     private static final double GROWTH = 2;
 
-    /** The growth on a nearly full disk, or beyond the server's size limit. It copies up to four times as much. */
+    /**
+     * The allowed ratio of log size to retained data on a nearly full disk, or beyond the server's size limit. At this
+     * ratio, up to four times as much is copied.
+     */
     private static final double GROWTH_UNDER_PRESSURE = 1.25;
 
-    /** Below the share at which the copies of small messages with many keys could fill what their deletion frees. */
+    /**
+     * A trim is cheap if at most this share of its range must be copied. Even copies of small messages with many keys
+     * then take less space than the trim frees.
+     */
     private static final double CHEAP_SHARE = 0.2;
 
-    /** Younger segments stay for followers, and for the duplicate detection after a failover. */
+    /** Younger segments are kept for followers, and for duplicate detection after a failover. */
     private static final long SEGMENT_AGE_MS_MIN = 60_000;
 
     private static final int SEGMENTS_MAX = 64;
 
-    /** A scan without result is followed by a pause of about a hundred times its duration. */
+    /** A scan that finds nothing to delete is followed by a pause of about a hundred times its duration. */
     private static final long SCAN_COST_PER_PAUSE_MS = 200;
 
     private static final long FOLLOWER_CHECKPOINT_MS = 10_000;
@@ -67,8 +74,8 @@ public final class LogPace {
     private long followerRecordMs = Long.MAX_VALUE;
 
     /**
-     * What the last lap copied beyond the survey's counts: half messages, the latest messages per key, and table rows
-     * with many keys. It counts as retained, or a log full of it would be copied without end.
+     * The bytes that the last lap copied but the survey does not count: half messages, the latest messages per key, and
+     * table rows with many keys. They count as retained; otherwise a log full of them would be copied endlessly.
      */
     private long uncountedBytes;
 
@@ -96,7 +103,7 @@ public final class LogPace {
         this.reserveBytes = settings.reserveBytes();
     }
 
-    /** Forgets the scan and what earlier laps have shown, because the retention of a topic has changed. */
+    /** Discards the scan and the results of earlier laps, because the retention of a topic has changed. */
     public void reset() {
         candidate = NONE;
         nextScanMs = 0;
@@ -125,7 +132,7 @@ public final class LogPace {
             retainedAfterLap = totals.retainedBytes();
         } else if (retainedAfterLap != totals.retainedBytes()
                 && nowMs - uncountedSinceMs > log.retention().ageMs()) {
-            uncountedBytes = 0; // it may be gone by now, and only another lap can tell
+            uncountedBytes = 0; // that data may be gone by now, which only another lap can show
         }
         long retainedBytes = totals.retainedBytes() + uncountedBytes;
         log.reserveForCopies(copyBytes(Math.min(segmentBytes, retainedBytes)));
@@ -148,14 +155,14 @@ public final class LogPace {
         return PENDING;
     }
 
-    /** Returns the free space that copying needs, with the records that may come in between. */
+    /** Returns the free space that copying needs, including other records that may be written meanwhile. */
     private static long copyBytes(long bytes) {
         return bytes + bytes / 4;
     }
 
     /**
-     * A segment is deleted only after two checkpoints at different positions, on followers too. A quiet log would never
-     * get the second, so this appends a record that changes nothing.
+     * A segment is deleted only after two checkpoints at different positions, on followers too. An idle log would never
+     * get the second, so this appends a no-op record.
      */
     private void promptCheckpoint(boolean isNeededHere, Consumer<Command> executor) {
         if (log.hasSpace(Expiry.SPARE_BYTES, true)) {
@@ -167,7 +174,10 @@ public final class LogPace {
         }
     }
 
-    /** Pending timers and half messages have relocators of their own, and waiting delayed ones hold the log. */
+    /**
+     * Skips the waiting topics: timers and half messages have their own relocators, and pending delayed messages block
+     * the trim.
+     */
     private void scan(long position, Expiry.Totals totals) {
         int[] waiting = Stream.of(Names.TIMER_TOPIC, Names.SCHEDULE_TOPIC, Names.HALF_TOPIC)
                 .map(name -> Objects.requireNonNull(state.topics().get(name)))

@@ -13,7 +13,8 @@ public interface PeerGroups {
      * Starts the search. Runs on the shard thread, and must neither block nor throw.
      *
      * @param known by topic, the groups with offsets in this shard
-     * @return the topics that have a further group; fails if any shard does not respond, and is cancelled on a timeout
+     * @return the topics that have an additional group; fails if any shard does not respond, and is cancelled on a
+     *     timeout
      */
     CompletableFuture<Set<String>> topicsWithOthers(Map<String, Set<String>> known);
 }

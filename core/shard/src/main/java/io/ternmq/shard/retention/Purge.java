@@ -13,7 +13,7 @@ import io.ternmq.shard.record.QueuesTrimmed;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Deletes all committed messages of a topic. Its offsets go on. */
+/** Deletes all committed messages of a topic. Its offsets are not reset. */
 public final class Purge {
     private Purge() {}
 

@@ -11,8 +11,8 @@ import io.ternmq.shard.compaction.Compaction;
 import java.util.function.LongPredicate;
 
 /**
- * The retained messages of one queue, counted incrementally from its index. Belongs to the running {@link Survey}, and
- * otherwise to the shard thread.
+ * The retained messages of one queue, counted incrementally from its index. Used only by the running {@link Survey}, or
+ * by the shard thread between surveys.
  */
 final class QueueTally {
     private static final long UNKNOWN = -1;
@@ -23,7 +23,10 @@ final class QueueTally {
     private long end;
     private long count;
     private long bytes;
-    /** A lower bound of the store times from {@code first} on, which saves reading the log while none has expired. */
+    /**
+     * A lower bound of the store times from {@code first} on. It avoids reading the log while no message can have
+     * expired.
+     */
     private long oldestMs = UNKNOWN;
 
     /** The log, with the buffers that all tallies share. */
@@ -62,7 +65,7 @@ final class QueueTally {
         return copied == 0 || end >= offset;
     }
 
-    /** Messages that a purge or a trim has deleted can no longer be subtracted, so the rest is counted again. */
+    /** Restarts the count after a purge or trim, because the sizes of deleted messages can no longer be subtracted. */
     private boolean restartIfOvertaken(Source source) {
         long min = source.log().queues().minOffset(queueNo);
         if (min <= first) {
@@ -76,7 +79,8 @@ final class QueueTally {
     }
 
     /**
-     * Drops some messages before the offset, and some of those without which the rest still has the given size.
+     * Drops a batch of messages from the tally: those before the offset, then the oldest ones while the rest still has
+     * the given size.
      *
      * @return whether no more are to be dropped
      */
@@ -100,7 +104,9 @@ final class QueueTally {
         return copied == 0;
     }
 
-    /** Returns the size in the log of the retained messages before the offset, or any size above the given one. */
+    /**
+     * Returns the log size of the retained messages before the offset. Stops counting once the given size is exceeded.
+     */
     long logBytesBefore(long offset, long bytesMax, Source source) {
         IndexEntries entries = source.entries();
         long sum = 0;

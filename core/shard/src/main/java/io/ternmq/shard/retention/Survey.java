@@ -9,9 +9,8 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * One pass over all queues that brings their tallies up to date and drops from them what has expired. It changes
- * nothing else. {@link #work} runs on the log's background thread; the shard thread may read the tallies once
- * {@link #isDone}.
+ * One pass over all queues that updates their tallies and removes the expired messages from them. It changes nothing
+ * else. {@link #work} runs on the log's background thread; the shard thread may read the tallies once {@link #isDone}.
  */
 final class Survey {
     /** Queues or blocks of index entries per step, so that the thread's fsyncs and checkpoints need not wait. */
@@ -31,7 +30,7 @@ final class Survey {
     private long ownBytes;
     private long otherBytes;
 
-    /** The search for the time before which the server's size limit deletes messages. */
+    /** This field and the following ones belong to the search for the size limit's cut-off time. */
     private long excessBytes;
 
     private long cutMs = Long.MAX_VALUE;
@@ -48,7 +47,7 @@ final class Survey {
      * The limits at the start of the survey.
      *
      * @param ageMs maps a store time to its age
-     * @param isExpiredByServer tests a store time of a topic without a retention time of its own
+     * @param isExpiredByServer tests whether a store time has expired under the server's retention time
      * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
      */
     record Rules(
@@ -139,8 +138,8 @@ final class Survey {
     }
 
     /**
-     * The server's size limit deletes the oldest messages of all topics without limits of their own. Moves have put
-     * them out of order in the log, so the time to cut at is searched: in growing steps, then in shrinking ones.
+     * The server's size limit deletes the oldest messages of all topics without their own limits. Moved messages are
+     * out of time order in the log, so the cut-off time is found by a search with growing, then shrinking, steps.
      */
     private void beginCut() {
         excessBytes = ofServer.stream().mapToLong(QueueTally::logBytes).sum()

@@ -3,9 +3,12 @@ package io.ternmq.shard.retention;
 import io.ternmq.shard.catalog.Topic;
 import org.jspecify.annotations.Nullable;
 
-/** The tallies of one version of a topic. Belongs to the running {@link Survey}, and otherwise to the shard thread. */
+/**
+ * The tallies of one version of a topic. Used only by the running {@link Survey}, or by the shard thread between
+ * surveys.
+ */
 final class TopicTally {
-    /** What ends the retention of a topic's messages. */
+    /** The rule that ends the retention of a topic's messages. */
     enum Kind {
         /** The topic's own limits. */
         OWN,
@@ -13,7 +16,7 @@ final class TopicTally {
         DEFAULT,
         /** The server's limits, after which the latest message of each key stays. */
         COMPACTED,
-        /** Their delivery; these are delayed and timed messages. */
+        /** Delivery; applies to delayed and timed messages. */
         WAITING
     }
 

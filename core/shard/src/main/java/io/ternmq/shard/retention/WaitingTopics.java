@@ -13,7 +13,7 @@ public final class WaitingTopics {
         return topic.equals(Names.TIMER_TOPIC) || topic.equals(Names.SCHEDULE_TOPIC);
     }
 
-    /** Returns, by queue id, the offset before which nothing waits any more. Shard thread only. */
+    /** Returns, by queue id, the offset below which all messages have been delivered. Shard thread only. */
     public static long[] delivered(Topic topic, ShardState state) {
         boolean isTimer = topic.name().equals(Names.TIMER_TOPIC);
         return IntStream.range(0, topic.queueCount())

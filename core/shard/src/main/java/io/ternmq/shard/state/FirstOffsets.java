@@ -45,7 +45,7 @@ public final class FirstOffsets {
         return HeapBytes.ofOffsets(topic, 5 * offsets.length);
     }
 
-    /** Writes nothing if the partition is empty, so that the slice stays as older versions wrote it. */
+    /** Writes nothing if the partition is empty, so that the slice keeps the format of older versions. */
     void write(int partition, RecordOutput out) {
         partitions
                 .get(partition)

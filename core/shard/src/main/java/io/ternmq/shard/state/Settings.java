@@ -48,7 +48,10 @@ public final class Settings {
         return problem(key, value, COUNT_MAX, BYTES_MAX);
     }
 
-    /** Like {@link #problem}, for state that clients create. It leaves a tenth for users, schedules and the like. */
+    /**
+     * Like {@link #problem}, for state that clients create. Reserves a tenth of the limits for users, schedules and
+     * other server state.
+     */
     public @Nullable String clientStateProblem(SettingKey key, String value) {
         return problem(key, value, COUNT_MAX - COUNT_MAX / 10, BYTES_MAX - BYTES_MAX / 10);
     }

@@ -27,8 +27,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Schedules over the request that every TernMQ release knows, which encodes a schedule as a string map. Only the first
- * broker by name gets the request: if every broker held a schedule, each would send its message.
+ * Manages schedules with the request that every TernMQ release supports, which encodes a schedule as a string map. Only
+ * the first broker by name gets the request: if every broker held a schedule, each would send its message.
  */
 record RemoteSchedules(Brokers brokers, Connections connections, long timeoutMs) implements ScheduleAdmin {
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class AckCall extends Request implements RequestBatcher {
     private static final int HELD_BYTES = 256;
 
-    /** Half of what a TernMQ server accepts. */
+    /** Half the limit of a TernMQ server. */
     static final int COUNT_MAX = 4_096;
 
     private final PopContext context;
@@ -36,7 +36,7 @@ final class AckCall extends Request implements RequestBatcher {
 
     private final AtomicReference<PendingAck> joined;
 
-    /** Looks full, so that nothing joins it. */
+    /** A sentinel that marks the request as full, so that nothing joins it. */
     private final PendingAck seal;
 
     private @Nullable PendingAck sealed;
@@ -77,7 +77,7 @@ final class AckCall extends Request implements RequestBatcher {
         }
     }
 
-    /** Ends the joining. */
+    /** Closes the request to further acknowledgements. */
     private @Nullable PendingAck seal() {
         PendingAck last = joined.getAndSet(seal);
         if (last.count() <= COUNT_MAX) {
@@ -86,7 +86,7 @@ final class AckCall extends Request implements RequestBatcher {
         return sealed;
     }
 
-    /** Hands the acknowledgements over, so that a finished request keeps no message on the heap. */
+    /** Removes and returns the acknowledgements, so that a finished request keeps no message on the heap. */
     private @Nullable PendingAck finish() {
         PendingAck last = seal();
         sealed = null;

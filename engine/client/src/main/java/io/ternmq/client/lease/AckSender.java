@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends one member's acknowledgements, as many as possible in each request. While the member's handlers are fast, they
- * wait briefly for its next receive and share a write with that. Thread-safe.
+ * Sends one member's acknowledgements, as many as possible in each request. While the member's handlers are fast,
+ * acknowledgements wait briefly so that they share a write with its next receive. Thread-safe.
  */
 final class AckSender {
     /** The longest wait for the next receive. */
@@ -56,7 +56,7 @@ final class AckSender {
         try {
             Runnable unused = context.connections().schedule(DELAY_MAX, call::submit);
         } catch (ClosedException closed) {
-            call.submit(); // which fails it
+            call.submit(); // the submit then fails the call
         }
     }
 

@@ -4,7 +4,7 @@ import io.ternmq.engine.GroupMember.AckListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's acknowledgement, and the last of a chain of them.
+ * A message's acknowledgement, linked to the earlier ones of the same request.
  *
  * @param count the length of the chain
  */

@@ -73,7 +73,7 @@ public final class PopClient {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of " + context.group() + " has left"));
         }
-        // Only a consumer with fast handlers asks for that many.
+        // Only a consumer with fast handlers asks for more than RECEIVE_MAX.
         acks.flush(request.countMax() > GroupMember.RECEIVE_MAX);
         if (closed) {
             acks.flush(false); // closed meanwhile

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers the follower that a server has named for a reader's next pull, and the ones that failed. Thread-safe. */
+/**
+ * Remembers the follower that a server has suggested for a reader's next pull, and the followers that failed.
+ * Thread-safe.
+ */
 final class FollowerChoice {
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowerChoice.class);
@@ -31,7 +34,7 @@ final class FollowerChoice {
         this.clock = clock;
     }
 
-    /** Returns null for the leader. A suggestion holds for one pull. */
+    /** Returns the follower to pull from, or null to pull from the leader. A suggestion applies to one pull. */
     @Nullable
     HostPort next(ReadRequest request) {
         HostPort follower =

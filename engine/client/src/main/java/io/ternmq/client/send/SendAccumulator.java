@@ -18,7 +18,7 @@ import org.agrona.concurrent.EpochClock;
  */
 final class SendAccumulator {
 
-    /** After this many messages or bytes, batches are written even if they would be held back. */
+    /** After this many messages or bytes, batches are written even if they would otherwise wait. */
     private static final int FLUSH_COUNT = 2_048;
 
     private static final int FLUSH_BYTES = 512 * 1024;

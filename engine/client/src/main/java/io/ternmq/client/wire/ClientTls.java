@@ -44,7 +44,7 @@ final class ClientTls {
         }
     }
 
-    /** Drops what Netty's PEM reader does not accept: spaces at line ends, and the NUL bytes of UTF-16. */
+    /** Removes what Netty's PEM reader rejects: spaces at line ends, and the NUL bytes of UTF-16. */
     private static InputStream normalized(Path pem) {
         try {
             String text = Files.readString(pem, StandardCharsets.ISO_8859_1).replace("\0", "");

@@ -34,7 +34,7 @@ final class ConnectionContext {
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-    /** Netty's default of at most 64 KiB a read would assemble a large response from many copies. */
+    /** Netty's default limit of 64 KiB per read would copy a large response many times. */
     private static final RecvByteBufAllocator READ_SIZES = new AdaptiveRecvByteBufAllocator(64, 2 * 1024, 1024 * 1024);
 
     private final Transport transport;

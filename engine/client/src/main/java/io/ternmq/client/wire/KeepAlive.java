@@ -19,8 +19,8 @@ final class KeepAlive {
     static final long LONG_POLL_IDLE_MS_MAX = 5_000;
 
     /**
-     * The ping timeout. It can be short because the server answers a ping directly on its event loop, where load or a
-     * slow disk does not delay the answer.
+     * The ping timeout. It can be short because the server responds to a ping directly on its event loop, where load or
+     * a slow disk causes no delay.
      */
     static final long PING_TIMEOUT_MS = 1_500;
 

@@ -14,7 +14,6 @@ public record PushResponse(int code, String remark, byte[] body) {
 
     private static final byte[] NO_BODY = {};
 
-    /** Success, without a body. */
     public static final PushResponse OK = of(NO_BODY);
 
     public static PushResponse of(byte[] body) {

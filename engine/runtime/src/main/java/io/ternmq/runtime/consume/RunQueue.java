@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue to which items are added in runs. They are still removed one by one, so that a slow item delays no
+ * A FIFO queue to which items are added in lists. They are still removed one by one, so that a slow item delays no
  * other, at the cost of one atomic increment each. Thread-safe.
  *
  * @param <P> the item type

@@ -59,7 +59,10 @@ final class TopicLeasing implements TopicConsumption {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(2);
 
-    /** A receive may be due once no more than this many messages are held. Spares handlers the lock; at least 0. */
+    /**
+     * Another receive may start once at most this many messages are held. Handlers read it without the lock. Never
+     * negative.
+     */
     private volatile int receiveAtCount;
 
     private boolean drainsBacklog;
@@ -185,7 +188,7 @@ final class TopicLeasing implements TopicConsumption {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long bodyBytes) {
         budget.add(count, bodyBytes);
-        // Two responses may overtake each other, which a single handler would notice.
+        // Two responses may arrive out of order, which a single handler would notice.
         drainsBacklog = count > GroupMember.RECEIVE_MAX && plan.concurrency() > 1;
         receives.remove(open);
         receiveAtCount = Math.max(0, dueAtCount());

@@ -4,7 +4,8 @@ package io.ternmq.mqtt.connection;
  * The options of a CONNECT that govern all later packets of the connection.
  *
  * @param level the protocol level: {@link #MQTT_3_1}, {@link #MQTT_3_1_1} or {@link #MQTT_5}
- * @param isBridge whether the client is another broker, which gets none of its own messages and all RETAIN flags
+ * @param isBridge whether the client is another broker, which gets the original RETAIN flags and none of its own
+ *     messages
  * @param packetBytesMax the client's Maximum Packet Size
  * @param wantsReasons the Request Problem Information flag
  * @param topicAliasesMax the client's Topic Alias Maximum

@@ -11,7 +11,7 @@ sealed interface ClientPacket {
     int ABSENT = -1;
 
     /**
-     * CONNECT. The options that outlast it are in {@link ClientOptions}.
+     * CONNECT. The options that apply to later packets are in {@link ClientOptions}.
      *
      * @param clientId empty if the server is to assign one
      * @param expiryS the Session Expiry Interval of MQTT 5
@@ -31,7 +31,7 @@ sealed interface ClientPacket {
     /**
      * PUBLISH.
      *
-     * @param content its topic is empty if the alias stands for it
+     * @param content the message; its topic is empty if the packet has only an alias
      * @param packetId 0 for QoS 0
      */
     record Publish(PublishContent content, int packetId, int alias) implements ClientPacket {}

@@ -70,7 +70,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
                     "authentication method: '" + packet.authenticationMethod()
                             + "' (expected: none; use a user name and password)");
         }
-        // MQTT 3 has no Server Keep Alive, and no code for this either. Mosquitto uses the same one.
+        // MQTT 3 has neither Server Keep Alive nor a return code for this case. Mosquitto uses the same code.
         if (keepAliveS() != packet.keepAliveS() && !client.isV5()) {
             throw new PacketRejection(
                     ReasonCode.CLIENT_ID_INVALID,
@@ -136,7 +136,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
                 this);
     }
 
-    /** The previous connection's will comes first, so that a retained "offline" cannot replace a later "online". */
+    /** Publishes the previous connection's will first, so that a retained "offline" cannot replace a later "online". */
     @Override
     public void onSuccess(MqttSessions.ConnectResult result) {
         client.attach(result.session());

@@ -35,10 +35,13 @@ final class LastWill {
     long sessionExpiryS = Long.MAX_VALUE;
     long dueMs = NOT_DUE;
 
-    /** Until when any new connection of its client discards it, because the server had ended the previous one. */
+    /**
+     * Until this time, any new connection of the client discards the will, because it was the server that closed the
+     * previous one.
+     */
     long graceEndMs;
 
-    /** What it takes of {@code mqtt.wills-size-max}; 0 unless it is stored. */
+    /** The bytes that count towards {@code mqtt.wills-size-max}; 0 unless the will is stored. */
     long storedBytes;
 
     int attempts;
@@ -67,7 +70,7 @@ final class LastWill {
         return restored;
     }
 
-    /** Returns the seconds from the end of the connection until the will is due: at the latest when its session ends. */
+    /** Returns the seconds from the end of the connection until the will is due, at most until its session ends. */
     long delayS() {
         return Math.min(requestedDelayS, sessionExpiryS);
     }

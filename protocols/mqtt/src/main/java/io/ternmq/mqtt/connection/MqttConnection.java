@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class MqttConnection implements SessionConnection {
     /**
      * The heap size of an idle connection and its session, without the characters of its client id, as measured with
-     * epoll. Whatever it buffers or subscribes to is charged then. The next constants are additions to it.
+     * epoll. Buffers and subscriptions are charged separately. The following constants are added to this size.
      */
     private static final int HEAP_BYTES = 2_250;
 
@@ -123,7 +123,7 @@ final class MqttConnection implements SessionConnection {
                 + Character.BYTES * clientIdChars
                 + (channel instanceof AbstractNioChannel ? NIO_HEAP_BYTES : 0)
                 + (hasTls ? TLS_HEAP_BYTES : 0);
-        // The size of a TLS engine is too uncertain to fill the heap with.
+        // The heap size of a TLS engine is too uncertain to borrow memory for it.
         isBorrowing = !hasTls && memory.lendsToConnection(ownBytes);
         boolean fits = isBorrowing
                 || (withHeadroom
@@ -316,8 +316,8 @@ final class MqttConnection implements SessionConnection {
     public boolean publish(
             MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
         long secondsLeft = message.secondsLeft(nowMs);
-        // Expiry applies only until delivery has begun. Other protocols can name a topic $SYS, but not speak for the
-        // server.
+        // Expiry applies only until delivery has begun. Other protocols may use a topic named $SYS, but their messages
+        // must not pass as the server's.
         if ((secondsLeft == 0 && !isDuplicate) || SysTopics.covers(message.topic())) {
             return false;
         }
@@ -368,7 +368,7 @@ final class MqttConnection implements SessionConnection {
         write(Packets.reply(options, PacketType.PUBREL, packetId, ReasonCode.SUCCESS, ""));
     }
 
-    /** Sends a packet other than PUBLISH, or closes the connection if the client cannot take one of that size. */
+    /** Sends a packet other than PUBLISH, or closes the connection if it exceeds the client's Maximum Packet Size. */
     void reply(byte[] packet) {
         if (packet.length > options.packetBytesMax()) {
             reject(ReasonCode.PACKET_TOO_LARGE, tooLarge(packet.length));
@@ -520,7 +520,10 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Logs the client's fault and closes the connection, with the CONNACK or DISCONNECT that its version has for it. */
+    /**
+     * Logs the client's error and closes the connection, sending the CONNACK or DISCONNECT that its protocol version
+     * defines.
+     */
     void reject(int reason, String text) {
         mqttConnections.warn("closed " + reason, (isAccepted ? "Closed " : "Rejected ") + describe(), text);
         if (isAccepted) {

@@ -133,7 +133,9 @@ public final class MqttConnections {
         warnings.warn(category, Packets.abbreviate(event) + ": " + Packets.abbreviate(detail));
     }
 
-    /** Logs once per setting that it has replaced a client's request. Many clients ask for the maximum by default. */
+    /**
+     * Logs, once per setting, that a client's requested value was lowered. Many clients ask for the maximum by default.
+     */
     void reportLowered(String setting, String clientId, long requestedS, long grantedS) {
         if (loweredSettings.add(setting)) {
             LOG.info(
@@ -163,7 +165,7 @@ public final class MqttConnections {
                 + "; see connection.count-max)";
     }
 
-    /** Registers a socket. Returns false if there is not even room to reject its CONNECT. */
+    /** Registers a socket. Returns false if there are too many sockets even to wait for its CONNECT and reject it. */
     boolean opened(MqttConnection connection) {
         traffic.sockets++;
         if (open.size() >= limits.connectionsMax() + SURPLUS_SOCKETS_MAX) {
@@ -220,7 +222,7 @@ public final class MqttConnections {
     public void sweep() {
         try {
             sweepAll();
-        } catch (RuntimeException failure) { // It would silently cancel the periodic task.
+        } catch (RuntimeException failure) { // An exception would silently cancel the periodic task.
             LOG.error("The periodic MQTT checks failed, and run again in a second", failure);
         }
     }

@@ -1,6 +1,6 @@
 package io.ternmq.mqtt.connection;
 
-/** What all MQTT connections have received and sent since this node became the leader. Event loop only. */
+/** Counts the traffic of all MQTT connections since this node became the leader. Event loop only. */
 final class MqttTraffic {
     long sockets;
     long connects;

@@ -314,7 +314,7 @@ final class PacketDecoder {
         }
     }
 
-    /** An invalid filter closes an MQTT 3 connection. MQTT 5 has a reason code for the single filter. */
+    /** An invalid filter closes an MQTT 3 connection. MQTT 5 rejects only that filter, with a reason code. */
     private String filter(PacketInput in) {
         String filter = in.text("filter");
         String problem = options.isV5() ? null : syntaxProblem(filter);

@@ -45,7 +45,10 @@ final class PacketWriter {
 
     private long deferredBytes;
 
-    /** Small packets that are not passed to the channel yet, which costs more per buffer than per byte. */
+    /**
+     * Small packets that are batched before they are written, because the channel's cost is per buffer rather than per
+     * byte.
+     */
     private @Nullable ByteBuf gathered;
 
     private boolean needsFlush;

@@ -61,7 +61,10 @@ final class Packets {
         return packet(PacketType.CONNACK, header, ByteBufUtil.getBytes(properties), NONE);
     }
 
-    /** Encodes a CONNACK that rejects the client. Returns null where MQTT 3 has no code and closes without a CONNACK. */
+    /**
+     * Encodes a CONNACK that rejects the client. Returns null if MQTT 3 has no code for the reason, in which case the
+     * connection is just closed.
+     */
     static byte @Nullable [] connectRejection(ClientOptions client, int reason, String text) {
         if (client.isV5()) {
             return withReason(client, PacketType.CONNACK, new byte[] {0, (byte) reason}, text, NONE);
@@ -121,7 +124,10 @@ final class Packets {
         return packet(type, header, NONE, payload);
     }
 
-    /** Shortens a text that quotes a client's input, and replaces what could forge a log line or upset a client. */
+    /**
+     * Shortens a text that quotes a client's input, and replaces characters that could forge a log line or that clients
+     * reject.
+     */
     static String abbreviate(String text) {
         int keptChars = REASON_CHARS_MAX / 2;
         String shortened = text.length() > REASON_CHARS_MAX

@@ -295,7 +295,7 @@ final class PublishHandler {
         });
     }
 
-    /** An empty set takes no memory, because most connections are idle. */
+    /** Allocates the set on first use, because most connections are idle. */
     private static Set<Integer> with(Set<Integer> ids, int id) {
         Set<Integer> result = ids.isEmpty() ? new HashSet<>() : ids;
         result.add(id);

@@ -14,7 +14,9 @@ final class PublishTopics {
     private static final String DELAYED_PREFIX = "$delayed/";
     private static final Pattern DELAYED = Pattern.compile("\\$delayed/(\\d{1,12})/(.+)", Pattern.DOTALL);
 
-    /** EMQX reads a larger number as a Unix time, which may be this far from now. */
+    /**
+     * The maximum delay in seconds. As in EMQX, a larger number is a Unix time, which may be at most this far from now.
+     */
     private static final long DELAY_S_MAX = 42_949_669;
 
     private PublishTopics() {}

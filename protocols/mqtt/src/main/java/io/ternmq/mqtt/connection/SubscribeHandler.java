@@ -155,7 +155,8 @@ final class SubscribeHandler {
         if (topic == null) {
             return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
-        // A member of a shared subscription takes messages away from the others, so it must be permitted all of them.
+        // A member of a shared subscription takes messages away from the others, so it needs permission for all of
+        // them.
         boolean isPermitted = isShared
                 ? principal.mayReceivePublished(
                         topic, SharedFilter.of(text).filter().toString(), client.id())

@@ -53,7 +53,10 @@ final class SysTopics {
 
     private record Value(String topic, String text, long version) {}
 
-    /** A subscriber's position. Versions up to {@code retainedTo} are sent only as retained values of new filters. */
+    /**
+     * A subscriber's position in the sequence of changes. Versions up to {@code retainedTo} are sent only as retained
+     * values of new filters.
+     */
     private static final class Cursor {
         private final Set<String> newFilters = new HashSet<>();
         private final Charge charge;
@@ -89,7 +92,10 @@ final class SysTopics {
                 && (payload[0] == '0' || payload[0] == '1');
     }
 
-    /** Keeps as many states as there may be connections, and forgets the oldest beyond that or the memory budget. */
+    /**
+     * Stores a bridge's state. Evicts the oldest if there are more states than the connection limit or the memory
+     * budget allows.
+     */
     void setBridgeState(PublishContent content) {
         String topic = content.topic();
         if (!bridges.remove(topic)) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * restarted server publishes it if the client does not return. The row is removed after the will is published, so a
  * crash in between publishes it twice.
  *
- * <p>Rows are shared with sessions and retained messages, so wills get only {@code mqtt.wills-size-max} of them, and
- * large wills only the first half of that. Event loop only.
+ * <p>Wills share the stored state with sessions and retained messages, so they are limited to
+ * {@code mqtt.wills-size-max}. Large wills may use only the first half of that limit. Event loop only.
  */
 final class Wills {
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
@@ -71,7 +71,10 @@ final class Wills {
         this.pubSub = pubSub;
     }
 
-    /** Loads the stored wills. Their clients could not connect while the server was down, so none is due at once. */
+    /**
+     * Loads the stored wills. None is due immediately, because their clients could not connect while the server was
+     * down.
+     */
     void restore(long graceMs) {
         long nowMs = pubSub.nowMs();
         pubSub.state().forEach(ROW_PREFIX, (clientId, text) -> {
@@ -184,7 +187,7 @@ final class Wills {
 
     /**
      * Stores an admitted will, and then continues. A will that cannot be stored is kept in memory, so that a full
-     * server does not lock its devices out. Wills leave half of the memory that is reserved for stored state.
+     * server does not lock its devices out. Wills use at most half of the memory reserved for stored state.
      */
     void arm(LastWill will, long sessionExpiryS, Runnable next) {
         will.sessionExpiryS = sessionExpiryS;
@@ -287,7 +290,7 @@ final class Wills {
         });
     }
 
-    /** Gives up if the client is back, because the will would then contradict the client's later messages. */
+    /** Abandons the will if the client has reconnected, because it would contradict the client's later messages. */
     private void retry(LastWill will, String problem) {
         will.isPublishing = false;
         if (isClosed) {

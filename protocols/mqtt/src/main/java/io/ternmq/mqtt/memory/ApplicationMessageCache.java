@@ -111,11 +111,11 @@ public final class ApplicationMessageCache {
     }
 
     /**
-     * Makes messages available while the step runs. Most are sent then, and caching those would only keep them alive for
-     * the garbage collector to copy.
+     * Makes messages available while the step runs, without caching them. Most are sent during the step, and caching
+     * them would only add work for the garbage collector.
      *
-     * @param messages charged by the caller, and in the order of their locations; one that is not, because retention
-     *     has moved it, may be missed and is then loaded
+     * @param messages charged by the caller, and sorted by location. A message that retention has moved may be out of
+     *     order; if it is missed, it is loaded from the log.
      */
     public void lend(List<ApplicationMessage> messages, Runnable step) {
         List<ApplicationMessage> before = lent;

@@ -80,7 +80,10 @@ public final class ApplicationMessage implements TailedMessage {
         return envelope.storedTopic;
     }
 
-    /** Returns the broker topic of the first level, to which permissions refer wherever the message is stored. */
+    /**
+     * Returns the broker topic of the first level. Permissions refer to this topic, even if the message is stored in
+     * another.
+     */
     public String brokerTopic() {
         return envelope.brokerTopic;
     }

@@ -108,7 +108,7 @@ final class MqttRecordProperties {
                 userProperties(stored));
     }
 
-    /** Returns a stored number within 0 and the maximum: 0 if it is missing, and the maximum if it is invalid. */
+    /** Returns a stored number, clamped to 0..max: 0 if it is missing, and the maximum if it is invalid. */
     static long number(@Nullable String text, long max) {
         try {
             return text == null ? 0 : Math.max(0, Math.min(max, Long.parseLong(text)));

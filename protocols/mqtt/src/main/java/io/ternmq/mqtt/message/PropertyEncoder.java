@@ -44,7 +44,7 @@ final class PropertyEncoder {
         }
     }
 
-    /** Other protocols allow U+0000, on which an MQTT client must close its connection. */
+    /** Other protocols allow U+0000, but an MQTT client must close its connection if it receives that character. */
     private static byte[] utf8(String text) {
         return text.replace('\0', '?').getBytes(StandardCharsets.UTF_8);
     }

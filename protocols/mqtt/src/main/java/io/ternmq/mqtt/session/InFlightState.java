@@ -111,7 +111,7 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return new InFlightState(low, offset, done, received);
     }
 
-    /** Returns a copy for a queue that begins with the first unacknowledged message. */
+    /** Returns a copy whose offsets count from the first unacknowledged message. */
     InFlightState fromZero() {
         return new InFlightState(0, sentTo - low, shifted(done), shifted(received));
     }

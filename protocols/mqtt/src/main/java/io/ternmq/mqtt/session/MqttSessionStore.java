@@ -76,7 +76,10 @@ final class MqttSessionStore {
             return "sub " + qos + " " + isNoLocal + " " + isRetainAsPublished + " " + identifier + " " + filter;
         }
 
-        /** Returns null for the fragments of a share name with a line break, which earlier versions accepted. */
+        /**
+         * Returns null for a line fragment, which results from a share name with a line break. Earlier versions
+         * accepted such names.
+         */
         static @Nullable Options parse(String line) {
             String[] fields = line.split(" ", SUBSCRIPTION_FIELDS);
             if (!SUBSCRIPTION_LINE.matcher(line).lookingAt() || !isValid(fields[5])) {

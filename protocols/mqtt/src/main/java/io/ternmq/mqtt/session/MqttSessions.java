@@ -125,9 +125,9 @@ public final class MqttSessions {
     }
 
     /**
-     * Puts a stored offline session on the heap.
+     * Loads a stored offline session into memory.
      *
-     * @param isRestored true at the start, when tailing resumes at the stored offsets
+     * @param isRestored true at startup, when tailing resumes at the stored offsets
      */
     MqttSession register(
             String clientId,
@@ -383,7 +383,7 @@ public final class MqttSessions {
         evict(mqttSession);
     }
 
-    /** Takes a session off the heap, without changing what is stored. */
+    /** Removes a session from memory, without changing its stored state. */
     void evict(MqttSession mqttSession) {
         mqttSession.subscribers().values().forEach(this::unregister);
         if (mqttSession.isPersistent()) {

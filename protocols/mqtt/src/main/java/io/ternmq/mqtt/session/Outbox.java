@@ -53,7 +53,6 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private boolean needsPump;
     private boolean isClosed;
 
-    /** A sent message that awaits acknowledgement. */
     private static final class Sent {
         private final MqttDelivery mqttDelivery;
         private boolean isReceived;

@@ -7,9 +7,8 @@ import io.ternmq.mqtt.topic.FilterSketch;
 import java.nio.ByteBuffer;
 
 /**
- * A message for parked sessions. It is stored once however many of them subscribe, in {@link #TOPIC}, and the key index
- * finds it by each filter that matched.
- *
+ * A reference to a message for parked sessions. It is stored once, in {@link #TOPIC}, however many sessions subscribe.
+ * The key index finds it by each filter that matched.
  * <pre>
  *   message location 8 | topic id 4 | QoS 1 | RETAIN 1 | MQTT topic name, NUL, publisher's client id
  * </pre>

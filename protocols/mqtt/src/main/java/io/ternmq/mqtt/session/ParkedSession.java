@@ -6,7 +6,7 @@ import java.util.List;
  * An offline session that is only on disk. Stored as the line {@code POSITION PARKED_MS EXPIRES_MS ENTRY,… FLIGHT},
  * followed by the text of its row.
  *
- * @param position the log position from which {@link ParkedReference}s count for it
+ * @param position the log position from which {@link ParkedReference}s apply to the session
  * @param parkedMs the time of that position
  * @param entries what was in its queue, in Base64; they get the offsets from 0 in the queue that the row names
  * @param flight the client's progress in these entries

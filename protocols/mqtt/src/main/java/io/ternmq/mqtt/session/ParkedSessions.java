@@ -30,11 +30,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offline sessions that are only on disk, in a {@link PagedMap} by client id. The heap holds a sketch of their
- * filters, from which the router learns whether a message needs a {@link ParkedReference}.
+ * The offline sessions that are only on disk, in a {@link PagedMap} by client id. The heap holds an approximate summary
+ * (sketch) of their filters, which tells the router whether a message needs a {@link ParkedReference}.
  *
- * <p>When a parked session is resumed or discarded, the row {@code unparked/CLIENT} voids its entry, which saves a page
- * write. Event loop only.
+ * <p>When a parked session is resumed or discarded, the row {@code unparked/CLIENT} marks its entry as invalid (void),
+ * which saves a page write. Event loop only.
  */
 final class ParkedSessions {
     private static final String UNPARKED = "unparked/";
@@ -42,7 +42,7 @@ final class ParkedSessions {
     private static final int VOID_COUNT_MAX = 2_000;
     private static final int PAGES_PER_STEP = 16;
 
-    /** The least time between two searches for expired sessions, for each thousand pages. */
+    /** The minimum interval between scans for expired sessions, per thousand pages. */
     private static final long SCAN_INTERVAL_MS = 60_000;
 
     private final SessionContext context;
@@ -88,9 +88,9 @@ final class ParkedSessions {
     }
 
     /**
-     * Reads all pages. Call once, in the turn in which the other sessions are restored.
+     * Reads all pages. Call once, in the event loop task that restores the other sessions.
      *
-     * @param isResident tests whether a client has a session in rows
+     * @param isResident tests whether a client has a session in memory
      */
     void restore(Predicate<String> isResident) {
         AtomicBatch repairs = state.newBatch();
@@ -98,7 +98,7 @@ final class ParkedSessions {
             use();
             try {
                 pages.from(from).entries().forEach((clientId, text) -> {
-                    // An earlier version knows no pages, and has begun a new session.
+                    // An older version, which does not read pages, has started a new session for this client.
                     if (isResident.test(clientId) && voided.add(clientId)) {
                         repairs.put(UNPARKED + clientId, "1");
                     }
@@ -128,7 +128,7 @@ final class ParkedSessions {
         }
     }
 
-    /** From now on, the session's messages get references. */
+    /** From now on, messages that match the session's filters are stored as references. */
     private void watch(ParkedSession session, boolean isRestored) {
         for (String text : session.queueingFilters()) {
             TopicFilter filter = TopicFilter.of(text);
@@ -226,7 +226,7 @@ final class ParkedSessions {
         return resuming;
     }
 
-    /** Stores the batch together with the end of the parked session. */
+    /** Stores the batch and removes the parked session atomically. */
     void remove(String clientId, ParkedSession session, AtomicBatch batch, Callback<Boolean> callback) {
         batch.putForClient(UNPARKED + clientId, "1");
         state.store(batch, callback.after(stored -> {
@@ -298,7 +298,7 @@ final class ParkedSessions {
         }
     }
 
-    /** Removes void entries if there are too many. Returns whether it has begun to. */
+    /** Removes invalid entries if there are too many. Returns whether the removal has started. */
     boolean removeVoid(Consumer<Boolean> next) {
         if (voided.size() <= VOID_COUNT_MAX) {
             return false;

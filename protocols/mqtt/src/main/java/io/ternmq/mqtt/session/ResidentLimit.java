@@ -5,8 +5,8 @@ import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 
 /**
- * Decides when offline sessions or the references of retained messages move from the heap to pages. That begins only
- * when the heap requires it, so that smaller installations keep the format that earlier versions read.
+ * Decides when offline sessions or the references of retained messages move from the heap to pages on disk. Paging
+ * starts only when the heap is short, so that smaller installations keep the format that earlier versions can read.
  */
 final class ResidentLimit {
     /** Keeps the rows well within the limits of a shard's settings, however large the heap is. */
@@ -36,7 +36,7 @@ final class ResidentLimit {
         return isFixed || bytes > FIRST_BYTES_MAX || account.availableBytes(MemoryUse.METADATA) < reservedBytes();
     }
 
-    /** Returns the size down to which entries are moved, so that they move in groups. */
+    /** Returns the size to shrink to once paging starts, so that entries are moved in batches. */
     long targetBytes() {
         return bytesMax - bytesMax / 8;
     }

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of the retained message of each MQTT topic, sorted by name. Recent changes are on the heap, as they are
- * rows of their shards, and override the rest, which is in pages. Bodies stay on disk. Event loop only.
+ * The location of the retained message of each MQTT topic, sorted by name. Recent changes are key-value rows of their
+ * shards and are kept on the heap. They override the older entries, which are in pages on disk. Bodies stay on disk.
+ * Event loop only.
  */
 final class RetainedIndex {
     private static final int ENTRY_BYTES = 140;
@@ -63,7 +64,7 @@ final class RetainedIndex {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    /** Returns the heap that the recent entries and their rows take. */
+    /** Returns the heap size of the recent entries and their rows. */
     long residentBytes() {
         return 2 * charge.bytes() + (long) (ROW_BYTES - ENTRY_BYTES) * recent.size();
     }
@@ -85,7 +86,7 @@ final class RetainedIndex {
         return row == null ? null : row.ref;
     }
 
-    /** Sets the topic's row, or removes it, after which the pages decide again. */
+    /** Sets or removes the topic's row. Without a row, the entry in the pages applies. */
     void putRow(String topic, @Nullable RetainedRef ref) {
         Recent previous = recent.get(topic);
         set(topic, ref == null ? null : new Recent(ref, previous == null ? paged(topic) != null : previous.isPaged));
@@ -126,7 +127,7 @@ final class RetainedIndex {
         }
     }
 
-    /** Returns the retained messages from the given name on, as far as one page reaches. */
+    /** Returns the retained messages from the given name to the end of its page. */
     PagedMap.Slice<RetainedRef> from(String topic) {
         NavigableMap<String, RetainedRef> entries = new TreeMap<>();
         String next = pages.nextPage(topic);
@@ -175,7 +176,7 @@ final class RetainedIndex {
         latestLocations.computeIfPresent(ref.shard(), (shard, latest) -> Math.max(latest, ref.location()));
     }
 
-    /** Returns a test for the retained messages that will have been published after this call. */
+    /** Returns a test for whether a retained message was published after this call. */
     Predicate<RetainedRef> publishedLater() {
         Map<Integer, Long> latest = Map.copyOf(latestLocations);
         return ref -> {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over the retained messages still to be delivered to one subscription. It skips those published after the
- * subscription, which reach the subscriber in their order like any message. Event loop only.
+ * subscription, because they are delivered in order as live messages. Event loop only.
  */
 final class RetainedMatches {
     private static final int HEAP_BYTES = 300;
@@ -27,7 +27,7 @@ final class RetainedMatches {
     /** The levels before the first wildcard. */
     private final String parent;
 
-    /** What all matching names but the parent begin with; null for a filter without wildcards. */
+    /** The common prefix of all matching names except the parent; null for a filter without wildcards. */
     private final @Nullable String prefix;
 
     private boolean isParentDue;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps the index of retained messages in sync with the shards, and frees the retained messages of deleted topics.
  * This cleanup only saves space: messages of deleted topics are not delivered even before it runs.
  *
- * <p>When the rows take too much heap, it moves them to the pages, going round the names in order. The pages are written
- * first and the rows removed afterwards, and a row overrides the pages, so a crash in between changes nothing. Event
- * loop only.
+ * <p>When the rows take too much heap, it moves them to the pages, cycling through the names in order. The pages are
+ * written first and the rows removed afterwards, and a row overrides the pages, so a crash in between changes nothing.
+ * Event loop only.
  */
 final class RetainedMessages {
     /** Limits one command to about a megabyte of records. */
@@ -235,7 +235,10 @@ final class RetainedMessages {
         }));
     }
 
-    /** From then on, the shard's removals leave tombstones. That must precede its first entry in the pages. */
+    /**
+     * Marks the shard as paged, so that its removals leave tombstones. This must happen before its first entry is
+     * written to the pages.
+     */
     private void markPaged(int shard) {
         publisher.forgetRetained(shard, Map.of(), new BackgroundStep(isStored -> {
             if (isStored) {

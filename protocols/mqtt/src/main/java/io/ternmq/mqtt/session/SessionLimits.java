@@ -10,8 +10,8 @@ package io.ternmq.mqtt.session;
  * @param sessionsMax the maximum number of persistent sessions
  * @param retainedMax the maximum number of retained messages
  * @param memoryBytesMax the capacity of the delivery cache; the memory budget may lower it
- * @param residentBytesMax the heap that offline sessions, and as much again retained messages, may take before they
- *     move to disk; {@link #BY_BUDGET} to follow the memory budget
+ * @param residentBytesMax the heap that offline sessions may use before they move to disk, and the same amount for
+ *     retained messages; {@link #BY_BUDGET} to follow the memory budget
  */
 public record SessionLimits(
         long expirySMax,

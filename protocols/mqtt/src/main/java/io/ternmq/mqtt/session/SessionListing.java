@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and lists sessions, on the heap or parked, and retained messages. A parked session appears as a copy that is
- * only for reading. Event loop only.
+ * Finds and lists sessions, on the heap or parked, and retained messages. A parked session is returned as a read-only
+ * copy. Event loop only.
  */
 final class SessionListing {
     /** Limits how long one request keeps the event loop busy. */
@@ -52,7 +52,7 @@ final class SessionListing {
         return copy;
     }
 
-    /** The result says for each of the clients that is parked how many messages have arrived since then. */
+    /** Counts, for each parked client in the list, the messages that have arrived since it was parked. */
     void countParked(List<String> clientIds, Callback<Map<String, Integer>> callback) {
         Map<String, ParkedSession> parked = new HashMap<>();
         for (String clientId : clientIds) {
@@ -94,7 +94,7 @@ final class SessionListing {
         return new Page<>(found, last);
     }
 
-    /** Returns the sessions from the client id on, as far as one page of parked sessions reaches. */
+    /** Returns the sessions from the client id up to the end of one page of parked sessions. */
     private PagedMap.Slice<MqttSession> from(String clientId) {
         PagedMap.Slice<ParkedSession> parked = sessions.parked().from(clientId);
         NavigableMap<String, MqttSession> found = new TreeMap<>();
@@ -122,7 +122,7 @@ final class SessionListing {
     }
 
     /**
-     * Visits the entries after the cursor that have the prefix, until the request's limit is taken.
+     * Visits the entries after the cursor that have the prefix, up to the request's limit.
      *
      * @return the last key visited, or null if no entry is left
      */

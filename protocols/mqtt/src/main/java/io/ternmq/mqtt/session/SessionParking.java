@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parks offline sessions when they take too much heap, going round the client ids in order. A session stays subscribed
- * until its parking is committed, so a failure loses nothing. Event loop only.
+ * Parks offline sessions when they take too much heap, cycling through the client ids in order. A session stays
+ * subscribed until its parking is committed, so a failure loses nothing. Event loop only.
  */
 final class SessionParking {
     /** A session with a longer backlog, or longer filters, stays on the heap. */
@@ -40,7 +40,7 @@ final class SessionParking {
     /** The free memory needed to resume parked sessions concurrently. */
     private static final long RESUMPTION_BYTES = 2L * 1024 * 1024;
 
-    /** The resumptions whose first read is running, and whose memory is not known yet. */
+    /** The maximum number of resumptions whose first read is running, so that their memory use is still unknown. */
     private static final int UNCHARGED_COUNT_MAX = 4;
 
     private static final long WAIT_MS = 5;
@@ -150,7 +150,7 @@ final class SessionParking {
 
     /**
      * A parked session's newest references are selected by filter, without a permission check. Its user must therefore
-     * be permitted all of them, or forbidden messages could displace permitted ones.
+     * be allowed to receive all of them, or forbidden messages could displace allowed ones.
      */
     private boolean mayPark(MqttSession session, SessionQueue queue) {
         if (!session.isIdle()
@@ -158,7 +158,7 @@ final class SessionParking {
                 || queue.backlog() > ENTRIES_MAX
                 || parked.isBusy(session.clientId())
                 || session.subscribers().size() > MqttSessionStore.FIRST_PART_COUNT
-                || !context.pubSub().publisher().isLoaded()) { // Another shard may have packet ids of the session.
+                || !context.pubSub().publisher().isLoaded()) { // Another shard may store packet ids of this session.
             return false;
         }
         Principal user = session.principal();
@@ -210,9 +210,9 @@ final class SessionParking {
     }
 
     /**
-     * Completes at a moment when the client has no parked session.
+     * Completes once the client has no parked session.
      *
-     * @param isKept decides whether such a session returns to the heap or ends; may reject by throwing
+     * @param isKept decides whether a parked session returns to the heap or ends; may reject by throwing
      */
     void unpark(String clientId, Predicate<ParkedSession> isKept, Callback<Boolean> callback) {
         ParkedSession stored;

@@ -40,7 +40,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private final String clientId;
     private final String topic;
 
-    /** The offset, modulo the packet ids, at which it continues the queue of a session that was parked. */
+    /** The offset, modulo the number of packet ids, at which this queue continues the queue of a parked session. */
     private final int firstOffset;
 
     /**
@@ -117,7 +117,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         return end;
     }
 
-    /** Returns the number of entries from the first that is not acknowledged. */
+    /** Returns the number of entries from the first unacknowledged one to the end. */
     long backlog() {
         return end - inFlightState.low();
     }
@@ -143,7 +143,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     }
 
     /**
-     * Adds to the batch that the client is connecting. Individual sends are not persisted, so after a crash every
+     * Records in the batch that the client is connecting. Individual sends are not persisted, so after a crash every
      * queued message counts as possibly sent.
      */
     void connecting(AtomicBatch atomicBatch) {

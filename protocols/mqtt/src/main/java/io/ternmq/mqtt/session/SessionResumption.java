@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a parked session back to the heap: creates its queue, and copies its {@link ParkedReference}s into it, in several
- * batches if there are many. The session stays parked until the last batch is committed.
+ * Loads a parked session back into memory: creates its queue, and copies its {@link ParkedReference}s into it, in
+ * several batches if there are many. The session stays parked until the last batch is committed.
  *
  * <p>Reader threads find and read the references, in rounds that each end at a log position. Meanwhile the event loop
- * collects those that were pending in the router when the round began, or are routed later. They complete the last
- * batch, in the turn in which the subscriptions are registered, so no message falls in between. If they are too many,
+ * collects those that were pending in the router when the round began, or are routed later. These go into the last
+ * batch, in the same event loop task that registers the subscriptions, so no message is missed. If there are too many,
  * another round finds them in the log. Event loop only.
  */
 final class SessionResumption implements Callback<Boolean> {

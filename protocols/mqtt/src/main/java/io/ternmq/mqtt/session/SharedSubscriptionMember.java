@@ -36,7 +36,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
 
     private static final long RETRY_MS = 1_000;
 
-    /** Stands for a leading wildcard in a permission check. Only a grant on all topics matches it. */
+    /** Represents a leading wildcard in a permission check. Only a grant on all topics matches it. */
     private static final String ANY_FIRST_LEVEL = "";
 
     private final SessionContext context;
@@ -170,7 +170,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
             MessageRecord record = leased.view();
             ApplicationMessage message = ApplicationMessage.at(
                     record, MessageLocation.of(leased.lease().shard(), record.position()), pubSub.mapping());
-            if (!shared.filter().matches(message.topic())) { // It only claims a matching name.
+            if (!shared.filter().matches(message.topic())) { // The stored MQTT topic does not match.
                 new HeldLease(leased.lease()).settle(true);
                 continue;
             }

@@ -100,7 +100,7 @@ final class Subscriptions {
         return sharedCounts.containsKey(group);
     }
 
-    /** Returns whether a shared subscription waits for the messages of this first level's own topic. */
+    /** Returns whether a shared subscription has a filter whose first level is this topic's name. */
     boolean hasSharedOn(String topic) {
         return sharedCountsByFirstLevel.containsKey(topic);
     }

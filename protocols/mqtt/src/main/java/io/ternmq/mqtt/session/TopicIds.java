@@ -48,7 +48,7 @@ final class TopicIds {
             return false;
         }
         if (id > current && id != UNTRACKED && mapping.hasRules()) {
-            return true; // A rule's topic, which was younger than that of the first level.
+            return true; // The id is newer than the first level's topic, so it came from a mapping rule.
         }
         if (current == TopicDirectory.NO_ID) {
             return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);

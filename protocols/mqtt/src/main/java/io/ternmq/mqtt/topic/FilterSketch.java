@@ -18,7 +18,7 @@ public final class FilterSketch {
     private static final int PROBES = 8;
     private static final int FIRST_WORDS = 1_024;
 
-    /** Each has three times the size of the one before, and only the last gets new entries. */
+    /** Each block is three times the size of the previous one. Only the last block gets new entries. */
     private final List<AtomicLongArray> blocks = new CopyOnWriteArrayList<>();
 
     private long freeCount;
@@ -53,7 +53,7 @@ public final class FilterSketch {
     /**
      * Returns the {@linkplain #key keys} of the filters that may match the name.
      *
-     * @param countMax the search ends with one key more than this
+     * @param countMax the search stops once it has found more keys than this
      */
     public long[] match(String name, int countMax) {
         LongArrayList keys = new LongArrayList();

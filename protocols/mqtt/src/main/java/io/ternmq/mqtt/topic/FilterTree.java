@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class FilterTree<T> {
     private static final int NODE_BYTES = 110;
 
-    /** What a node's first child adds to it. */
+    /** The heap size that a node's first child adds to the node. */
     private static final int CHILDREN_BYTES = 72;
 
-    /** The entries with which the log's reader counts the filters of one first level. */
+    /** The heap size of the log reader's counters for the filters of one first level. */
     private static final int FIRST_LEVEL_BYTES = 100;
 
     private final Node<T> root = new Node<>();
@@ -62,7 +62,7 @@ public final class FilterTree<T> {
         return NODE_BYTES + (long) Character.BYTES * level.length();
     }
 
-    /** Returns what a child adds to a parent that does not have it. */
+    /** Returns the heap size that a new child adds to its parent. */
     private long childBytes(Node<T> parent, String level) {
         return nodeBytes(level)
                 + (parent.children.isEmpty() ? CHILDREN_BYTES : 0)

@@ -148,7 +148,7 @@ public final class ConsumerRequests {
     /** Returns, for the message's topic, the completion that writes the audit entry before the response. */
     private Function<String, Completion> audited(
             Exchange exchange, String group, @Nullable String clientId, @Nullable String messageId) {
-        Principal operator = exchange.connection().principal(); // the connection's next request may have another
+        Principal operator = exchange.connection().principal(); // the next request may have another principal
         return topic -> (rejection, response) -> admin.port()
                 .audit(
                         operator,

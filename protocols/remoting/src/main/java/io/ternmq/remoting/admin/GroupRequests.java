@@ -40,7 +40,6 @@ public final class GroupRequests {
         this.admin = admin;
     }
 
-    /** Creates or updates a group. */
     public void put(Exchange exchange, RemotingFrame request) {
         put(exchange, List.of(GroupRow.parse(request.body())));
     }

@@ -35,7 +35,6 @@ public final class TopicRequests {
         this.admin = admin;
     }
 
-    /** Creates or updates a topic. */
     public void put(Exchange exchange, RemotingFrame request) {
         put(
                 exchange,

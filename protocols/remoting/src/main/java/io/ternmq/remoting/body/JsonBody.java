@@ -6,7 +6,6 @@ import java.io.IOException;
 /** A body that is sent as UTF-8 JSON. */
 @FunctionalInterface
 public interface JsonBody {
-    /** Writes this body as one JSON value. */
     void writeTo(JsonGenerator json) throws IOException;
 
     default byte[] toBytes() {

@@ -69,7 +69,7 @@ public final class AdmissionControl {
         return rejectionReason;
     }
 
-    /** Charges what TLS adds until the connection closes, and returns whether it fits. */
+    /** Charges the extra memory of TLS until the connection closes, and returns whether it fits the budget. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean admitTls(Channel connection) {
         if (charge.apply(TlsDetector.CONNECTION_BYTES) != null) {

@@ -40,7 +40,7 @@ public final class RemotingConnection implements Caller {
     private static final int BUFFER_BYTES = 4 * 1024;
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
-    /** A response this large leaves at once, so that the client decodes it while the next one is read. */
+    /** A response this large is flushed at once, so that the client decodes it while the next one is read. */
     private static final int FLUSHED_BYTES_MIN = 128 * 1024;
 
     /** The memory overhead of a queued call, excluding its body. */
@@ -116,12 +116,15 @@ public final class RemotingConnection implements Caller {
         return remoteAddress;
     }
 
-    /** Returns the HOST:PORT of all shards for a client that came through the external address, or else null. */
+    /** Returns the external HOST:PORT if the client connected through it, otherwise null. */
     public @Nullable String externalAddress() {
         return origin == null || origin.externalAddress().isEmpty() ? null : origin.externalAddress();
     }
 
-    /** Returns the follower that the client came through, if it reads records itself; otherwise an empty string. */
+    /**
+     * Returns the follower that the client connected through, if that follower reads the records from its own replica;
+     * otherwise an empty string.
+     */
     public String follower() {
         return origin == null ? "" : origin.follower();
     }
@@ -131,7 +134,7 @@ public final class RemotingConnection implements Caller {
         return origin != null && hasMergedQueues ? origin.shardCount() : 0;
     }
 
-    /** Returns the request in this shard's own terms. */
+    /** Returns the request with merged queue ids and positions converted to this shard's. */
     RemotingFrame toLocal(RemotingFrame request) {
         if (origin == null || origin.externalAddress().isEmpty()) {
             return request;
@@ -140,7 +143,7 @@ public final class RemotingConnection implements Caller {
         return ShardAddressing.toLocal(request, hasMergedQueues, origin.shardCount());
     }
 
-    /** Returns the queue in this shard's own terms, or unchanged if it is another shard's. */
+    /** Converts a merged queue to this shard's broker name and queue id. Returns another shard's queue unchanged. */
     public QueueName toLocal(QueueName queue) {
         return origin != null && hasMergedQueues && queue.queueId() % origin.shardCount() == origin.shard()
                 ? new QueueName(

@@ -77,7 +77,10 @@ public final class ShardAddressing {
         return field == null ? -1 : request.getLong(field, -1);
     }
 
-    /** Returns the request in the shard's own terms. It shares the body of the given one. */
+    /**
+     * Returns the request with merged queue ids and positions converted to the shard's. The result shares the body of
+     * the given request.
+     */
     static RemotingFrame toLocal(RemotingFrame request, boolean isMerged, int shardCount) {
         long position = position(request);
         if (position > POSITION_MASK) {

@@ -8,12 +8,12 @@ import io.ternmq.remoting.body.NonStandardJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one response of those of all shards. */
+/** Merges the responses of all shards into one. */
 final class FanOut {
 
     private FanOut() {}
 
-    /** Returns whether the request is an admin tool's, and concerns the queues or messages of every shard. */
+    /** Returns whether this is an admin request that concerns the queues or messages of every shard. */
     static boolean isAdminOfAllShards(int code) {
         return code == RequestCode.QUERY_MESSAGE
                 || code == RequestCode.CLONE_GROUP_OFFSET
@@ -61,7 +61,10 @@ final class FanOut {
                         successes.stream().map(GatewayFrame::text).toList(), table));
     }
 
-    /** Admin requests fail if a shard is missing. Clients go on with the other shards, and repeat heartbeats and locks. */
+    /**
+     * Admin requests fail if a shard is missing. Clients continue with the other shards, and repeat heartbeats and
+     * locks.
+     */
     private static boolean isTolerated(int request, int response) {
         if (isAdminOfAllShards(request)) {
             return response == ResponseCode.TOPIC_NOT_EXIST || response == ResponseCode.QUERY_NOT_FOUND;

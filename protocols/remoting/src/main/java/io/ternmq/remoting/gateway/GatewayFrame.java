@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GatewayFrame(int code, @Nullable String remark, Map<String, String> fields, ByteBuf body) {
 
-    /** Takes over the frame's body. */
+    /** Takes ownership of the frame's body. */
     static GatewayFrame of(RemotingFrame frame) {
         Map<String, String> fields = new LinkedHashMap<>();
         for (int i = 0; i < frame.fieldCount(); i++) {

@@ -5,7 +5,7 @@ import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.remoting.connection.AdmissionControl;
 
 /**
- * What the connections of one gateway port share.
+ * The state shared by the connections of one gateway port.
  *
  * @param externalAddress empty on a port for reads from a follower
  */

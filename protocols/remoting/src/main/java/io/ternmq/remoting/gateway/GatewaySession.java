@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * One client's connection to a gateway, with a tunnel to each shard that it uses. Confined to its event loop.
  *
  * <p>When a shard's leader changes, the client keeps its connection, and its last heartbeat is repeated to the new
- * leader. The connection is closed if a request's outcome is unknown, because only then do clients treat it so.
+ * leader. If a request's outcome is unknown, the connection is closed, because clients treat any error response as a
+ * definite failure.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 final class GatewaySession {
@@ -40,10 +41,10 @@ final class GatewaySession {
     private static final long SWEEP_MS = 1_000;
     private static final long RECONNECT_MS = 200;
 
-    /** Clients send one every 30 s. */
+    /** Clients send a heartbeat every 30 s. */
     private static final long HEARTBEAT_REPEATED_MS_MAX = 60_000;
 
-    /** A shard leaves some failed requests without a response. Longer than any request takes. */
+    /** When to forget a request, because shards do not respond to some failed ones. No request takes this long. */
     private static final long PENDING_MS_MAX = 15 * 60_000;
 
     /** Limits the admin requests to all shards, whose responses are held until the last one arrives. */
@@ -55,7 +56,7 @@ final class GatewaySession {
     /** The heap estimate of a tunnel. */
     private static final int TUNNEL_BYTES = 4 * 1024;
 
-    /** The low bits of the opaque of a request to the client, which say what shard it came from. */
+    /** The number of low bits in the opaque of a request to the client that identify the sending shard. */
     private static final int SHARD_BITS = 5;
 
     private final GatewayPort port;
@@ -175,7 +176,7 @@ final class GatewaySession {
         }
         for (int i = first; i < end; i++) {
             tunnel(i).write(frame.bytes().retainedDuplicate(), bytes + REQUEST_BYTES);
-            // Waiting for an election would make the client give up on the shards that work.
+            // Waiting for an election would make the client time out on the available shards too.
             request.shards.set(
                     i,
                     !isForAll
@@ -250,7 +251,7 @@ final class GatewaySession {
 
     // ---- from the shards
 
-    /** Takes over the frame. */
+    /** Takes ownership of the frame. */
     void onShardFrame(int shard, RemotingFrame frame) {
         GatewayFrame content = GatewayFrame.of(frame);
         if (frame.isResponse()) {
@@ -321,7 +322,7 @@ final class GatewaySession {
                 onResponse(shard, request.opaque, GatewayFrame.error(ResponseCode.SERVICE_NOT_AVAILABLE, reason)));
         flush();
         if (!wasConnected && Arrays.stream(tunnels).noneMatch(other -> other != null && other.isConnected())) {
-            disconnect(); // This node may be cut off, and a load balancer can pick another one.
+            disconnect(); // This node may be isolated; a load balancer can then pick another node.
         } else if (heartbeat != null) {
             client.eventLoop()
                     .schedule(() -> rejoin(shard), wasConnected ? RECONNECT_MS : SWEEP_MS, TimeUnit.MILLISECONDS);

@@ -13,12 +13,12 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Completes a client's pull responses whose records the leader has left to this node's replica. It reads one at a time,
- * and only while the client takes responses. Confined to the client's event loop.
+ * Fills pull responses with records from this node's replica, at the locations that the leader sent. Reads for one
+ * response at a time, and only while the client's connection is writable. Confined to the client's event loop.
  */
 final class LocatedPulls {
 
-    /** At this many, the session stops reading from the shards. */
+    /** With this many responses waiting, the session stops reading from the shards. */
     private static final int WAITING_MAX = 64;
 
     private final ShardDialer dialer;

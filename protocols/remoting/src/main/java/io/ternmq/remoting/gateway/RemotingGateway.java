@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** A node's gateway ports for remoting clients, which share one set of limits. Thread-safe. */
 public final class RemotingGateway implements AutoCloseable {
 
-    /** The protocol name of its tunnels. */
+    /** The protocol name of the gateway's tunnels. */
     public static final String PROTOCOL = "remoting";
 
     private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
@@ -56,7 +56,7 @@ public final class RemotingGateway implements AutoCloseable {
     }
 
     /**
-     * Serves one shard to the consumers that its leader sends to this node.
+     * Opens a port that serves one shard to consumers that the shard's leader redirects to this node.
      *
      * @throws CannotListenException if the port is in use
      */

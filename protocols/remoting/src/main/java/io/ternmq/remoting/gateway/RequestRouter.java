@@ -53,7 +53,7 @@ final class RequestRouter {
         return switch (request.code()) {
             case RequestCode.HEART_BEAT, RequestCode.UNREGISTER_CLIENT -> ALL_SHARDS;
             case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
-            // Requesters and repliers meet at the first shard, whatever the reply's route says.
+            // Requests and replies always use the first shard, regardless of the reply's route.
             case RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 -> 0;
             case RequestCode.CHECK_CLIENT_CONFIG -> anyAvailable();
             case RequestCode.BATCH_ACK_MESSAGE -> named(BatchAcknowledgeBody.brokerName(request.body()));
@@ -61,7 +61,7 @@ final class RequestRouter {
         };
     }
 
-    /** Each shard picks its own queues from a request that has those of several. */
+    /** If a request names queues of several shards, each shard handles only its own. */
     private int ofLock(RemotingFrame request) {
         if (request.body().readableBytes() > PARSED_LOCK_BYTES_MAX) {
             return ALL_SHARDS;
@@ -114,7 +114,10 @@ final class RequestRouter {
         return handle == null ? null : handle.broker();
     }
 
-    /** Returns whether the first shard's response would pass for the whole server's, and be wrong. */
+    /**
+     * Returns whether the request must name a shard, because clients would mistake the first shard's response for the
+     * whole server's.
+     */
     private static boolean needsBrokerName(int code) {
         return switch (code) {
             case RequestCode.POP_MESSAGE,

@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts what a shard sends into the terms of {@link ShardAddressing}, and the external address into message ids.
- * Thread-safe.
+ * Converts a shard's frames to the addresses of {@link ShardAddressing}, and writes the external address into message
+ * ids. Thread-safe.
  */
 final class ResponseConverter {
 
@@ -36,7 +36,7 @@ final class ResponseConverter {
         this.idHost = idHost;
     }
 
-    /** Converts a response to the request code, and takes over its body. */
+    /** Converts a shard's response to a request with the given code, and takes ownership of its body. */
     GatewayFrame response(int request, GatewayFrame response, int shard, boolean isMerged) {
         Map<String, String> fields = response.fields();
         // An abridged heartbeat could not be repeated to a new leader.
@@ -68,7 +68,7 @@ final class ResponseConverter {
         return isMerged && FanOut.listsQueues(request) ? mergeQueues(response, shard) : response;
     }
 
-    /** Converts a shard's request to the client, and takes over its body. */
+    /** Converts a shard's request to the client, and takes ownership of its body. */
     GatewayFrame request(GatewayFrame request, int shard, boolean isMerged) {
         if (idHost != null && request.code() == RequestCode.CHECK_TRANSACTION_STATE) {
             request.fields().computeIfPresent("offsetMsgId", (name, id) -> messageIds(id, shard, idHost));
@@ -93,7 +93,10 @@ final class ResponseConverter {
                 .collect(Collectors.joining(","));
     }
 
-    /** Clients make a message's id from its record. A host of the other IP version does not fit, and is kept. */
+    /**
+     * Rewrites the records, because clients derive a message's id from its record. A host address of the other IP
+     * version has another length, and is left unchanged.
+     */
     private void records(ByteBuf records, int shard, boolean isMerged, HostAddress host) {
         byte[] hostBytes = new byte[host.encodedLength()];
         host.encode(new UnsafeBuffer(hostBytes), 0);

@@ -17,7 +17,7 @@ import java.util.Queue;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed tunnel.
 final class ShardTunnel extends ChannelInboundHandlerAdapter {
 
-    /** A response has the largest record and a header. */
+    /** Large enough for a response with the largest record and a header. */
     private static final WireLimits RESPONSES = new WireLimits(64 * 1024 * 1024, 1024 * 1024, 1024);
 
     private final GatewaySession session;

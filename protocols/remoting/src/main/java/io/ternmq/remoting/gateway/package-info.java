@@ -1,6 +1,6 @@
 /**
- * A node's ports that serve clients for shards that any node may lead: the external address, and the ports for reads
- * from followers. Requests pass through tunnels unchanged, so the leaders check their signatures and decide them.
+ * The ports on which a node serves clients, whichever node leads a shard: the external address, and the ports for reads
+ * from followers. Requests pass through tunnels unchanged, so the leaders verify their signatures and process them.
  * Start at {@link io.ternmq.remoting.gateway.RemotingGateway}.
  */
 @NullMarked
