@@ -39,6 +39,9 @@ final class TopicLeasing implements TopicConsumption {
     /** The delay after a failed receive. */
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
+    /** How long a consumer that stops during a backlog waits for the responses that are on their way. */
+    private static final Duration STOP_WAIT = Duration.ofSeconds(1);
+
     /**
      * The maximum renewal interval for a member of a canary lane. Renewals also show that the member is alive while
      * its handlers are slow.
@@ -110,13 +113,17 @@ final class TopicLeasing implements TopicConsumption {
 
     @Override
     public CompletableFuture<Void> stop() {
+        boolean expectsMessages;
         synchronized (this) {
             stopping = true;
-            if (budget.isEmpty()) {
-                stopped.complete(null);
-            }
+            expectsMessages = drainsBacklog && !receives.isEmpty();
+            endIfStopping();
         }
-        cancelReceive(true);
+        if (expectsMessages) { // once the connection is closed, they would stay invisible until their leases expire
+            engine.schedule(STOP_WAIT, () -> cancelReceive(true));
+        } else {
+            cancelReceive(true);
+        }
         release(workers.drain());
         return stopped.whenComplete((nothing, failure) -> stopRenewing());
     }
@@ -141,7 +148,8 @@ final class TopicLeasing implements TopicConsumption {
         if (receives.isEmpty()) {
             return budget.limit() / 2;
         }
-        return receives.size() == 1 && drainsBacklog ? budget.limit() - 2 * receiveMax : -1;
+        // Two responses may arrive out of order, which a single handler would notice.
+        return receives.size() == 1 && drainsBacklog && plan.concurrency() > 1 ? budget.limit() - 2 * receiveMax : -1;
     }
 
     private synchronized void receiveNow() {
@@ -188,10 +196,10 @@ final class TopicLeasing implements TopicConsumption {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long bodyBytes) {
         budget.add(count, bodyBytes);
-        // Two responses may arrive out of order, which a single handler would notice.
-        drainsBacklog = count > GroupMember.RECEIVE_MAX && plan.concurrency() > 1;
+        drainsBacklog = count > GroupMember.RECEIVE_MAX;
         receives.remove(open);
         receiveAtCount = Math.max(0, dueAtCount());
+        endIfStopping();
     }
 
     /**
@@ -257,7 +265,7 @@ final class TopicLeasing implements TopicConsumption {
     }
 
     private synchronized void endIfStopping() {
-        if (stopping && budget.isEmpty()) {
+        if (stopping && budget.isEmpty() && receives.isEmpty()) {
             stopped.complete(null);
         }
     }

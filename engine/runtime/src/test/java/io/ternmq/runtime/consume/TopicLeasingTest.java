@@ -93,6 +93,22 @@ class TopicLeasingTest {
     }
 
     @Test
+    void stoppingDuringABacklogReleasesTheMessagesThatAreOnTheirWay() {
+        member.receiveMax = 1_000;
+        TopicLeasing leasing = begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+
+        CompletableFuture<Void> stopped = leasing.stop();
+        member.give(1_000);
+
+        assertThat(member.putBack).hasSize(1_000);
+        assertThat(stopped).isNotDone();
+        List.copyOf(engine.scheduled).forEach(Runnable::run);
+        assertThat(stopped).isDone();
+        assertThat(member.openCount()).isZero();
+    }
+
+    @Test
     void pausingCancelsBothReceives() {
         member.receiveMax = 1_000;
         TopicLeasing leasing = begin(false, threads::add);
