@@ -177,7 +177,7 @@ final class ShardServer implements AutoCloseable {
     private static void logAccessWarnings(ServerConfig serverConfig, Broker broker) {
         String keyProblem = broker.authentication().keyProblem();
         if (keyProblem != null) {
-            LOG.error("No client that signs its requests can log in: {}", keyProblem);
+            LOG.error("Signed requests cannot be authenticated: {}", keyProblem);
         }
         boolean isExposed = NodeGateways.isExposed(serverConfig);
         if (isExposed && !broker.authentication().isRequired()) {

@@ -138,7 +138,7 @@ public final class LocalMembership {
         if (others == 1) {
             // In a group of two, keeping the old id is safe because every quorum includes the other node. Rejoining is
             // also impossible, because the other node alone could not admit a new id.
-            LOG.error("{}: the Raft log is fetched from the other node", problem);
+            LOG.error("{}. Fetching the Raft log from the other node", problem);
             files.setAside();
         } else {
             LOG.error("{}: this node rejoins under a new id", problem);

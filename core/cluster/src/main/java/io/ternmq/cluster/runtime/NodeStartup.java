@@ -148,7 +148,7 @@ public final class NodeStartup implements AutoCloseable {
      */
     private void voteIn(RaftGroup group) {
         if (membership.adopt(group)) {
-            ratis.leave(); // the supervisor restarts it with that group
+            ratis.leave(); // the supervisor then restarts Ratis with the adopted configuration
         }
     }
 

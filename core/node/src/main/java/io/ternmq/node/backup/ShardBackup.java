@@ -185,8 +185,8 @@ final class ShardBackup {
     }
 
     /**
-     * Returns the earlier checkpoints that let this backup restore any time since the previous backup, even if
-     * retention has deleted that part of the log. Returns none if the store has lost a file that they need.
+     * Returns the checkpoints to inherit from the previous backup; none if one of their files is missing. They allow a
+     * restore to any time between the two backups, even after retention has deleted that part of the log.
      */
     private List<StoredBase> inheritBases(ShardImage shared, long start) {
         long from = shared.baseFor(Objects.requireNonNull(previous).timeMs()).position();

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A will from its CONNECT until it is published or discarded; see {@link Wills}. Its stored form has four parts, on
- * separate lines: the due time, the delay in seconds, the user's identity, and {@link PublishContent#text}.
+ * A client's pending will; see {@link Wills}. It is stored as four lines: the due time, the delay in seconds, the
+ * user's identity, and {@link PublishContent#text}.
  */
 final class LastWill {
     /** The due time while the client is connected. */
