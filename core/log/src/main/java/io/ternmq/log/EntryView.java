@@ -42,10 +42,6 @@ final class EntryView {
 
     // ---- header
 
-    boolean startsAt(long position) {
-        return intAt(EntryLayout.MAGIC) == EntryLayout.MAGIC_VALUE && longAt(EntryLayout.POSITION) == position;
-    }
-
     int format() {
         return buffer.getShort(at + EntryLayout.FORMAT, BIG_ENDIAN) & 0xFFFF;
     }

@@ -40,8 +40,4 @@ public final class SliceOutput {
     public int length() {
         return length;
     }
-
-    public void clear() {
-        length = 0;
-    }
 }

@@ -86,10 +86,6 @@ public final class TopicTable {
         return (long) liveQueues.runCount() * QueueIndex.ROWS_PER_CHUNK;
     }
 
-    public int count() {
-        return partitions.stream().mapToInt(Map::size).sum();
-    }
-
     /**
      * Returns the record to append, or empty if nothing would change. The configuration is not validated. Queues are
      * only ever added, so a shrinking topic keeps its messages.

@@ -7,8 +7,6 @@ import io.ternmq.ClosedException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.protocol.remoting.HostPort;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,10 +80,6 @@ public final class Connections implements AutoCloseable {
             throw new ClosedException("no connection to " + address + ": the queue is closed");
         }
         return new ServerConnection(context, address, transport.group().next());
-    }
-
-    public Collection<ServerConnection> all() {
-        return List.copyOf(byAddress.values());
     }
 
     /**
