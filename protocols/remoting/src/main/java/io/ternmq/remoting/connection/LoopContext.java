@@ -47,7 +47,6 @@ public final class LoopContext {
 
     /** Like {@link #disconnectClients}, but blocks until the connections are closed. Must not be called on the event loop. */
     public void close() {
-
         loop.submit(this::closeAll).awaitUninterruptibly();
     }
 

@@ -40,12 +40,12 @@ class FailoverTest {
             producer.setRetryTimesWhenSendFailed(5);
             producer.setMqClientApiTimeout(TIMEOUT_MS);
             producer.start();
-            start(consumer, addresses);
             var sender = new SteadySender(
                     "old",
                     body -> producer.send(new Message(TOPIC, body.getBytes(UTF_8)))
                             .getQueueOffset());
             awaitMore(sender);
+            start(consumer, addresses); // fails while no node serves clients yet
             for (int round = 0; round < ROUNDS; round++) {
                 ServerProcess leader = nodes.get(Leadership.leader(nodes));
                 sender.forgetLongest();
