@@ -666,6 +666,8 @@
       <properties>
         <quick>true</quick>
         <excludedGroups>soak,slow</excludedGroups>
+        <!-- Most modules wait for the one before, which would leave a core idle. -->
+        <forkCount>2</forkCount>
       </properties>
     </profile>
     <profile>
