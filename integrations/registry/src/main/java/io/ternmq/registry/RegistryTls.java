@@ -11,6 +11,7 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -140,6 +141,8 @@ record RegistryTls(
                 throw new IOException(file + " has no certificate");
             }
             return found;
+        } catch (CertificateException e) {
+            throw new IOException(file + " has no readable certificate: " + e.getMessage(), e);
         }
     }
 
