@@ -101,7 +101,7 @@ public final class RecordReader {
 
     /** Decodes one validated record. */
     public StoredMessage message(MessageRecord record) {
-        // One pass, because each of the record's accessors would find its field anew.
+        // One pass, because each of the record's accessors would search for its field again.
         DirectBuffer buffer = record.buffer();
         int start = record.recordIndex();
         int sysFlag = record.sysFlag();
