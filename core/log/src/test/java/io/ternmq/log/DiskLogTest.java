@@ -122,7 +122,8 @@ class DiskLogTest {
             Files.move(folder, aside);
             await().atMost(Duration.ofSeconds(25)).untilAtomic(told, notNullValue());
             Files.move(aside, folder);
-            assertThat(told.get()).hasMessageContaining("directory").hasMessageContaining(folder.toString());
+            // Either the periodic check or a pending fsync notices it first.
+            assertThat(told.get()).hasMessageContaining(folder.toString());
             assertThatThrownBy(() -> write(log, 0, 10)).isInstanceOf(LogFailedException.class);
             assertThat(count(log)).isEqualTo(COUNT);
         }

@@ -67,10 +67,11 @@ final class SendAccumulator {
 
     /** Submits a send that has a request of its own. Later messages of the partition cannot overtake it. */
     void submitAlone(ServerConnection connection, Partition partition, Request request) {
+        connection.submit(request);
+        // Only afterwards: until then, another thread can open a batch that is ahead of the request.
         synchronized (this) {
             open.remove(partition);
         }
-        connection.submit(request);
     }
 
     /** Closes a batch to further messages, and makes its content visible to the calling thread. */

@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** The clock stands still, so no request times out. */
@@ -141,7 +142,7 @@ class SendAccumulatorTest {
         }
     }
 
-    @Test
+    @RepeatedTest(30)
     void eachThreadsMessagesAreStoredInOrderHoweverTheyAreSent() {
         behave(asked -> {
             int offset = log.size();
