@@ -107,7 +107,8 @@ class SendAccumulatorTest {
     void aBatchEndsAtItsSizeLimitAndWhereCompressionChanges() {
         fillPipeline();
 
-        for (int kib : new int[] {200, 10, 100, 300, 1}) {
+        // A batch that begins with a large message would not be held back.
+        for (int kib : new int[] {10, 200, 100, 300, 1}) {
             var unused = send("x".repeat(kib * 1024));
         }
         client.sendOneWay(partition, message("last"));
