@@ -225,6 +225,7 @@ class PullTest {
                                         .setExpression("body = 'wanted'"))
                                 .build(),
                         answer);
+        fixture.awaitLongPoll();
         sendTagged("t", "other");
         await().during(Duration.ofMillis(300)).until(answer::isHeld);
 
