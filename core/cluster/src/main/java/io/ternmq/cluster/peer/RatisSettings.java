@@ -92,6 +92,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(2 * timeoutMs, MS));
         // otherwise a leader that briefly lost its followers cannot be a candidate for 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.valueOf(timeoutMs, MS));
+        // an idle leader spins on a follower that is down until the follower counts as slow, by default for 60 s
+        RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
         // a joining node copies the log first, so only the latest batches are missing
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
         // pauses are normal on a busy machine and do not each deserve a warning

@@ -10,6 +10,7 @@ import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.log.FreePorts;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.Message;
@@ -34,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two real Ratis servers, so that an upgrade of Ratis that breaks {@link RatisThreads} is noticed here. */
+/** Runs real Ratis servers, so that an upgrade of Ratis that breaks {@link RatisThreads} is noticed here. */
 @Tag("slow")
 class RatisThreadsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -44,7 +46,7 @@ class RatisThreadsTest {
     private static final int ENTRY_BYTES = 512 * 1024;
 
     private final List<RatisNode> nodes = new ArrayList<>();
-    private final List<Recorder> recorders = List.of(new Recorder(), new Recorder());
+    private final List<Recorder> recorders = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -58,7 +60,7 @@ class RatisThreadsTest {
 
     @Test
     void entriesOfSeveralSegmentsAreReplicatedInOrderWithoutThePoolsOfRatis() throws Exception {
-        start();
+        start(2, 1_000);
         for (int i = 0; i < ENTRY_COUNT; i++) {
             replicate(i);
         }
@@ -78,6 +80,32 @@ class RatisThreadsTest {
                         .allMatch(name -> name.matches(OWN_THREADS)));
     }
 
+    @Test
+    void aLeaderDoesNotSpinWhileAFollowerIsDown() throws Exception {
+        start(3, 4_000);
+        replicate(0);
+        await().atMost(PATIENCE).until(() -> recorders.stream().allMatch(recorder -> recorder.applied.contains(0)));
+        int follower = nodes.get(0).division().getInfo().isLeader() ? 1 : 0;
+        nodes.remove(follower).close();
+
+        // By default, Ratis spins for a minute if heartbeats are further apart than reconnects.
+        var before = new AtomicLong(appenderCpuNanos());
+        await().atMost(Duration.ofSeconds(50))
+                .pollInterval(Duration.ofSeconds(1))
+                .during(Duration.ofSeconds(2))
+                .until(() -> {
+                    long now = appenderCpuNanos();
+                    return now - before.getAndSet(now) < Duration.ofMillis(50).toNanos();
+                });
+    }
+
+    private static long appenderCpuNanos() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("shared.*-LogAppenderDaemon"))
+                .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+                .sum();
+    }
+
     /** Repeats the proposal if an election intervenes, so an entry may be applied twice. */
     private void replicate(int number) {
         byte[] entry = ByteBuffer.allocate(ENTRY_BYTES).putInt(number).array();
@@ -92,21 +120,23 @@ class RatisThreadsTest {
         });
     }
 
-    /** Starts one node with its group, and adds the group to the other while it listens. */
-    private void start() throws IOException {
-        List<NodeAddress> addresses = List.of(
-                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress(),
-                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress());
+    /** Starts the other nodes with their group, and adds the group to the first while it listens. */
+    private void start(int count, long electionTimeoutMs) throws IOException {
+        List<NodeAddress> addresses = IntStream.range(0, count)
+                .mapToObj(i -> new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress())
+                .toList();
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.randomId(),
-                NodeMembership.peer("shared0", addresses.get(0)),
-                NodeMembership.peer("shared1", addresses.get(1)));
-        for (int i = 0; i < 2; i++) {
+                IntStream.range(0, count)
+                        .mapToObj(i -> NodeMembership.peer("shared" + i, addresses.get(i)))
+                        .toList());
+        for (int i = 0; i < count; i++) {
             var properties = RatisSettings.server(
-                    directory.resolve("n" + i), addresses.get(i).peerAddress(), 1_000, Long.MAX_VALUE, 1);
+                    directory.resolve("n" + i), addresses.get(i).peerAddress(), electionTimeoutMs, Long.MAX_VALUE, 1);
             var parameters = new Parameters();
             PeerRpc.register(Map.of(), new VoteFsync(() -> {}), parameters);
-            Recorder recorder = recorders.get(i);
+            var recorder = new Recorder();
+            recorders.add(recorder);
             nodes.add(new RatisNode(
                     id -> RaftServer.newBuilder()
                             .setServerId(id)
@@ -116,7 +146,9 @@ class RatisThreadsTest {
                     false));
         }
         nodes.get(0).listen(RaftPeerId.valueOf("shared0"));
-        nodes.get(1).serve(RaftPeerId.valueOf("shared1"), group);
+        for (int i = 1; i < count; i++) {
+            nodes.get(i).serve(RaftPeerId.valueOf("shared" + i), group);
+        }
         nodes.get(0).bootstrap(group);
     }
 
