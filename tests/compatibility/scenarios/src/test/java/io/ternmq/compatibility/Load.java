@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -14,6 +15,9 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /** A producer at work: sends numbered messages one after the other, and remembers which were acknowledged and by which queue. */
 final class Load implements AutoCloseable {
+    /** Without a pause, the load would take the CPU from all other tests while its own waits. */
+    private static final long PAUSE_NANOS = 2_000_000;
+
     private final DefaultMQProducer producer;
     private final String topic;
     private final Thread thread;
@@ -83,6 +87,7 @@ final class Load implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             }
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 }

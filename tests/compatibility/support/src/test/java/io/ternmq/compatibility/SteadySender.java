@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends one message after the other, whatever happens, and notes what was acknowledged and the longest time without that. */
 final class SteadySender implements AutoCloseable {
@@ -13,7 +14,8 @@ final class SteadySender implements AutoCloseable {
         long send(String body) throws Exception;
     }
 
-    private static final long PAUSE_MS = 5;
+    /** A soak has the machine to itself. */
+    private static final long PAUSE_MS = Integer.getInteger("ternmq.cluster.rounds", 1) > 2 ? 5 : 20;
 
     private final String name;
     private final Way way;
@@ -40,13 +42,13 @@ final class SteadySender implements AutoCloseable {
                 long nowNanos = System.nanoTime();
                 longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
                 lastNanos = nowNanos;
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MS); // a steady load that leaves time for the servers
             } catch (InterruptedException e) {
                 return;
             } catch (Exception e) { // not acknowledged: it may be there or not
                 refusedCount.incrementAndGet();
                 lastProblem = String.valueOf(e);
             }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS)); // the pace leaves CPU time for the servers
         }
     }
 
