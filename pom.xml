@@ -49,9 +49,9 @@
     <module>protocols/web</module>
     <module>cli</module>
     <module>server</module>
-    <!-- Takes longest, so it begins first of those that nothing else waits for. -->
-    <module>tests/compatibility</module>
+    <!-- These take longest, so they start first. -->
     <module>tests/server</module>
+    <module>tests/compatibility</module>
     <module>distribution</module>
     <module>tests/contract</module>
     <module>tests/console</module>

@@ -13,6 +13,11 @@
   <name>TernMQ node</name>
   <description>Messaging and administration above the shards: routing, policy and the inter-node RPC.</description>
 
+  <properties>
+    <!-- Most modules wait for this one, which would leave a core idle. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -105,6 +105,8 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
+              <!-- Several JVMs would each be given one class at a time. -->
+              <forkCount>1</forkCount>
               <includes>**/Memory*Test.java,**/File*Test.java,**/Remote*Test.java</includes>
             </configuration>
           </plugin>
