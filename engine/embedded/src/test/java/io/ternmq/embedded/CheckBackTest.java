@@ -8,6 +8,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker;
 import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.nio.file.Path;
@@ -73,6 +74,11 @@ class CheckBackTest {
         await().until(() -> received.contains("last one"));
     }
 
+    private static void awaitDecided(TernMQ mq) {
+        await().until(() ->
+                EngineMQ.engineOf(mq).serverAdmin().transactions().list(1).isEmpty());
+    }
+
     @Test
     void theNextApplicationsCheckerCommits() {
         prepareAndEnd();
@@ -93,17 +99,17 @@ class CheckBackTest {
             consume(mq);
             try (Transaction paid =
                     mq.prepare(Message.to("receipts").tag("paid").body("two books"))) {
-                time.turn(TIMEOUT);
-                for (int i = 0; i < 5; i++) {
+                for (int i = 0; i < 6; i++) {
+                    time.turn(i == 0 ? TIMEOUT : CHECK_INTERVAL);
                     sendLast(mq);
                     received.clear();
-                    time.turn(CHECK_INTERVAL);
                 }
+                // Before the commit, because a check that it overtakes finds the transaction closed.
+                assertThat(asked).isEmpty();
                 paid.commit();
             }
             await().until(() -> received.contains("paid two books"));
         }
-        assertThat(asked).isEmpty();
     }
 
     @Test
@@ -112,8 +118,7 @@ class CheckBackTest {
         try (TernMQ mq = open("shop", prepared -> Decision.ROLLBACK)) {
             consume(mq);
             time.turn(TIMEOUT);
-            await().until(() -> asked.size() == 1);
-            sendLast(mq);
+            awaitDecided(mq);
             time.turn(CHECK_INTERVAL);
             sendLast(mq);
         }

@@ -268,7 +268,7 @@ class PopTest {
         TestClient gone = broker.connect();
         gone.send(RequestCode.POP_MESSAGE, fields, new byte[0]);
         await().until(() -> waitingCount() == 1);
-        gone.close();
+        gone.hangUp();
 
         send(1, "b");
 

@@ -155,6 +155,17 @@ final class TestClient implements AutoCloseable {
         return ended;
     }
 
+    /** Ends the connection, and waits until the server has noticed. */
+    void hangUp() {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        await().until(this::isEnded);
+        close();
+    }
+
     static String text(RemotingFrame frame) {
         return frame.body().toString(StandardCharsets.UTF_8);
     }

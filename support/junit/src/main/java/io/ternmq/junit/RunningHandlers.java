@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class RunningHandlers {
 
     /** The initial timeout, in real time. */
-    private static final long TIMEOUT_MS = 500;
+    static final long TIMEOUT_MS = 500;
 
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 

@@ -52,11 +52,12 @@ class RemoteTransactionTest {
                 }
                 crashing.close();
                 await().until(() -> asked.containsAll(List.of("left 0", "left 1", "left 2")));
+                // Before the commit, because a check that it overtakes finds the transaction closed.
+                assertThat(asked).doesNotContain("open");
                 open.commit();
             }
             await().until(() -> received.contains("open"));
         }
-        assertThat(asked).doesNotContain("open");
         assertThat(received).containsExactly("open");
     }
 }

@@ -457,6 +457,7 @@ class ServerConnectionTest {
             assertThat(written.get()).isLessThan(100);
             server.reads(true);
             awaitAsked(1 + submitted.get() - refused.get());
+            await().until(() -> written.get() == submitted.get() - refused.get()); // and so released
             serverConnection.submit(new OneWay(written, refused));
             assertThat(ask(serverConnection, "y", TIMEOUT_MS).join()).isEqualTo("y");
             assertThat(refused).hasValue(1);
