@@ -9,7 +9,7 @@ import net.jqwik.api.constraints.LongRange;
 
 class SequenceSetTest {
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void holdsExactlyWhatWasAdded(
             @ForAll Set<@LongRange(max = 3_000_000) Long> added, @ForAll @LongRange(max = 3_000_000) long asked) {
         SequenceSet set = new SequenceSet();

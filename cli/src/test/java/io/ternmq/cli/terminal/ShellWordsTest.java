@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ShellWordsTest {
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void keepsEveryByte(@ForAll byte[] bytes) {
         assertThat(RawArguments.bytes(RawArguments.decode(bytes))).isEqualTo(bytes);
     }

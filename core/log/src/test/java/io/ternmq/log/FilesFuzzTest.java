@@ -33,7 +33,7 @@ class FilesFuzzTest {
         readCheckpoint(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytes(@ForAll @Size(max = 200) byte[] bytes) throws IOException {
         dump(ByteBuffer.wrap(bytes));
         dump(entry(bytes));

@@ -18,7 +18,7 @@ class LogPropertyTest {
     /** Files of the index are made larger than what these logs need of them. */
     private static final int USED_BYTES = 1_500;
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void readsBackWhatWasWrittenWhateverTheSizes(
             @ForAll long seed,
             @ForAll @IntRange(min = 4096, max = 20_000) int segmentBytes,
@@ -33,7 +33,7 @@ class LogPropertyTest {
         assertThat(fixture.messages(0)).isEqualTo(numbers(count));
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void cutsATailThatIsTornAnywhere(@ForAll long seed, @ForAll @IntRange(max = 5000) int lostBytes) {
         LogFixture fixture = new LogFixture(seed).open();
         int count = write(fixture, new Random(seed));
@@ -52,7 +52,7 @@ class LogPropertyTest {
         assertThat(fixture.messages(0)).isEqualTo(numbers(left.size() + 1));
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void losesNothingButTheEntryThatAFlippedBitHits(
             @ForAll long seed, @ForAll @IntRange(max = 1_000_000) int where, @ForAll @IntRange(max = 7) int bit)
             throws Exception {
@@ -81,7 +81,7 @@ class LogPropertyTest {
         assertThat(fixture.log.readOnlyReason()).isNull();
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void losesNothingWhereABitOfAnythingButTheLogIsFlipped(
             @ForAll @IntRange(max = 1_000) int seed, @ForAll @IntRange(max = 7) int bit) {
         Random random = new Random(seed);

@@ -62,7 +62,7 @@ class CronTicksTest {
                 .hasMessageStartingWith("cron: 0 0 8 * * * (expected: minute, hour, day, month, weekday");
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void aDailyTimeFiresOnceOnEachDayOfTheYear(
             @ForAll @IntRange(max = 23) int hour, @ForAll @IntRange(max = 59) int minute) {
         Ticks ticks = Ticks.of(new Cron(minute + " " + hour + " * * *", CronForm.UNIX, BERLIN));
@@ -80,7 +80,7 @@ class CronTicksTest {
         }
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void theLatestTicksAreFoundWithoutGoingThroughAll(
             @ForAll @IntRange(min = 1, max = 20) int count, @ForAll @LongRange(max = 400_000) long nowMs) {
         Ticks ticks = new IntervalTicks(7_000, 1_000);

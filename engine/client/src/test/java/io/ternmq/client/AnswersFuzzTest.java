@@ -26,13 +26,13 @@ class AnswersFuzzTest {
         readObjects(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytes(@ForAll @Size(max = 200) byte[] bytes) {
         read(bytes, body -> new RecordReader("orders", "broker-a").read(body));
     }
 
     /** Made of what an object consists of, so that most are nearly one. */
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void anyObject(@ForAll @Size(max = 30) byte[] choices) {
         String parts = "{}[]:,\"\\a1 {\"";
         byte[] json = new byte[choices.length];

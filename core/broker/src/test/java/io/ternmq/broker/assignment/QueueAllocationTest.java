@@ -11,7 +11,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class QueueAllocationTest {
-    @Property
+    @Property(seed = "1")
     void everyQueueHasOneOwnerAndNobodyHasTwoMoreThanAnother(
             @ForAll QueueAllocation queueAllocation,
             @ForAll @IntRange(min = 1, max = 40) int members,

@@ -64,7 +64,7 @@ class ThrottleTest {
         assertThat(throttle.messages(START_MS + 100)).isEqualTo(1);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void neverMoreThanTheRateAndASecondsWorth(
             @ForAll @IntRange(min = 20, max = 5_000) int rate, @ForAll @IntRange(min = 1, max = 100) int stepMs) {
         Throttle throttle = new Throttle(new Rate(rate, 0), START_MS);

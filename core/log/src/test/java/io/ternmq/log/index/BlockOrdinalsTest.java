@@ -19,7 +19,7 @@ class BlockOrdinalsTest {
         assertThat(BlockOrdinals.ordinalOf(4368)).isEqualTo(3);
     }
 
-    @Property
+    @Property(seed = "1")
     void everyOffsetLiesInTheBlockOfItsOrdinal(@ForAll @LongRange(max = BlockOrdinals.OFFSET_MAX) long offset) {
         long ordinal = BlockOrdinals.ordinalOf(offset);
         assertThat(offset - BlockOrdinals.firstOffset(ordinal))
@@ -27,7 +27,7 @@ class BlockOrdinalsTest {
         assertThat(ordinal).isLessThan(1L << 40);
     }
 
-    @Property
+    @Property(seed = "1")
     void blocksFollowEachOtherWithoutAGap(@ForAll @LongRange(max = 1L << 39) long ordinal) {
         assertThat(BlockOrdinals.firstOffset(ordinal + 1))
                 .isEqualTo(BlockOrdinals.firstOffset(ordinal)

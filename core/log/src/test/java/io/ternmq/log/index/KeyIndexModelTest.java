@@ -17,7 +17,7 @@ class KeyIndexModelTest {
     private static final int STEP_COUNT = 300;
     private static final int BUFFER_ENTRY_COUNT = 256;
 
-    @Property(tries = 25)
+    @Property(tries = 25, seed = "1")
     void findsWhatAPlainListHolds(@ForAll long seed) throws IOException {
         Run run = new Run(new Random(seed));
         try {

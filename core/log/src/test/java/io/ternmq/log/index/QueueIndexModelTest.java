@@ -24,7 +24,7 @@ class QueueIndexModelTest {
     private static final int[] QUEUES = {0, 1, 64, 4_095, 4_096, 20_000};
     private static final int STEP_COUNT = 400;
 
-    @Property(tries = 25)
+    @Property(tries = 25, seed = "1")
     void showsWhatPlainListsShow(@ForAll long seed) throws IOException {
         Run run = new Run(new Random(seed));
         try {

@@ -57,12 +57,12 @@ class SqlFilterFuzzTest {
                 new String(bytes, 0, half, StandardCharsets.UTF_8), Arrays.copyOfRange(bytes, half, bytes.length));
     }
 
-    @Property
+    @Property(seed = "1")
     void anyText(@ForAll String expression, @ForAll @Size(max = 100) byte[] properties) {
         compileAndMatch(expression, properties);
     }
 
-    @Property(tries = 5000)
+    @Property(tries = 5000, seed = "1")
     void anyWords(@ForAll("words") String expression, @ForAll @Size(max = 50) byte[] properties) {
         compileAndMatch(expression, properties);
     }

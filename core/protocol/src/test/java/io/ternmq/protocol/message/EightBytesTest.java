@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 class EightBytesTest {
 
-    @Property
+    @Property(seed = "1")
     void theFirstByteThatIsEqualIsFound(@ForAll @Size(8) byte[] bytes, @ForAll byte wanted) {
         long eight = EightBytes.at(new UnsafeBuffer(bytes), 0);
         int first = 0;
@@ -20,7 +20,7 @@ class EightBytesTest {
         assertThat(EightBytes.first(EightBytes.equalTo(eight, wanted))).isEqualTo(first);
     }
 
-    @Property
+    @Property(seed = "1")
     void theFirstByteThatIsLessIsFound(@ForAll @Size(8) byte[] bytes, @ForAll @IntRange(min = 1, max = 128) int limit) {
         long eight = EightBytes.at(new UnsafeBuffer(bytes), 0);
         int first = 0;
@@ -30,7 +30,7 @@ class EightBytesTest {
         assertThat(EightBytes.first(EightBytes.lessThan(eight, limit))).isEqualTo(first);
     }
 
-    @Property
+    @Property(seed = "1")
     void theFirstByteOfTwoThatAreSearchedForIsFound(
             @ForAll @Size(8) byte[] bytes, @ForAll byte one, @ForAll byte another) {
         long eight = EightBytes.at(new UnsafeBuffer(bytes), 0);

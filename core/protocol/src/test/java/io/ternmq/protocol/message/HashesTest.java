@@ -17,7 +17,7 @@ class HashesTest {
         assertThat(TagHash.of("")).isZero();
     }
 
-    @Property
+    @Property(seed = "1")
     void theHashOfATagInABufferIsTheSame(@ForAll String text) {
         byte[] bytes = text.getBytes(UTF_8);
         String readBack = new String(bytes, UTF_8);
@@ -32,7 +32,7 @@ class HashesTest {
         assertThat(KeyHash.of("", "")).isEqualTo(0x186570448A57CF7BL);
     }
 
-    @Property
+    @Property(seed = "1")
     void theHashOfAKeyInABufferIsTheSame(@ForAll String topic, @ForAll String key) {
         byte[] bytes = key.getBytes(UTF_8);
         assertThat(KeyHash.of(KeyHash.topicSeed(topic), new UnsafeBuffer(bytes), 0, bytes.length))

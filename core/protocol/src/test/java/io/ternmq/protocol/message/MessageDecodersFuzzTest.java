@@ -39,17 +39,17 @@ class MessageDecodersFuzzTest {
         makeWhole(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsCompressedBody(@ForAll @Size(max = 100) byte[] bytes) {
         makeWhole(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsRecord(@ForAll @Size(max = 300) byte[] bytes) {
         readRecord(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsProperties(@ForAll @Size(max = 64) byte[] bytes) {
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) (bytes[i] & 7); // so that separators are frequent
@@ -57,12 +57,12 @@ class MessageDecodersFuzzTest {
         readProperties(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsBatch(@ForAll @Size(max = 100) byte[] bytes) {
         readBatch(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsMessageId(@ForAll @Size(max = 60) byte[] bytes) {
         readMessageId(bytes);
     }

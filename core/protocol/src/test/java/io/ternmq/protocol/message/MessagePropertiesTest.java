@@ -58,7 +58,7 @@ class MessagePropertiesTest {
         assertThatThrownBy(() -> MessageProperties.format(Map.of("a", ""))).hasMessageContaining("a: ''");
     }
 
-    @Property
+    @Property(seed = "1")
     void readsBackWhatItWrote(@ForAll Map<@NotEmpty String, @NotEmpty String> anything) {
         Map<String, String> properties = new LinkedHashMap<>();
         anything.forEach((name, value) -> properties.put(wellFormed(name), wellFormed(value)));

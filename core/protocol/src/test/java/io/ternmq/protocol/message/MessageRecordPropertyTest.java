@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.common.message.MessageExt;
 
 class MessageRecordPropertyTest {
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void theOfficialDecoderReadsWhatWasEncoded(
             @ForAll @AlphaChars @StringLength(min = 1, max = 255) String topic,
             @ForAll @Size(max = 2000) byte[] body,
@@ -45,14 +45,14 @@ class MessageRecordPropertyTest {
         });
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void aCutRecordIsNeverSound(@ForAll @Size(max = 100) byte[] body, @ForAll @IntRange(max = 300) int cut) {
         UnsafeBuffer buffer = RecordFixture.encode(RecordFixture.fields("orders", body, "a\u0001b\u0002"), 0);
         int length = Math.max(0, buffer.capacity() - 1 - cut);
         assertThat(new MessageRecord().wrap(buffer, 0, length).validate()).isNotNull();
     }
 
-    @Property(tries = 1000)
+    @Property(tries = 1000, seed = "1")
     void aDamagedRecordIsRefusedOrReadable(
             @ForAll @Size(max = 60) byte[] body, @ForAll @IntRange(max = 10_000) int at, @ForAll byte value) {
         UnsafeBuffer buffer = RecordFixture.encode(RecordFixture.fields("orders", body, "a\u0001b\u0002"), 0);

@@ -20,7 +20,7 @@ class OffsetMessageIdTest {
                 .isEqualTo("7F00000100002A9F0000000000001234");
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void theOfficialCodecAgrees(@ForAll boolean ipv6, @ForAll @IntRange(max = 65535) int port, @ForAll long position)
             throws UnknownHostException {
         byte[] address =

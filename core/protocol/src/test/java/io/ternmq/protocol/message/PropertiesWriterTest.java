@@ -14,7 +14,7 @@ class PropertiesWriterTest {
 
     private final PropertiesWriter writer = new PropertiesWriter();
 
-    @Property
+    @Property(seed = "1")
     void writesWhatFormattingWrites(@ForAll Map<@NotEmpty String, @NotEmpty String> anything) {
         Assume.that(anything.entrySet().stream()
                 .allMatch(entry -> entry.getKey().indexOf(1) < 0

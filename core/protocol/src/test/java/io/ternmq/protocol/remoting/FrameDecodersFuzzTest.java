@@ -38,24 +38,24 @@ class FrameDecodersFuzzTest {
         readTexts(new String(bytes, UTF_8));
     }
 
-    @Property
+    @Property(seed = "1")
     void anyText(@ForAll String text, @ForAll @IntRange(max = 9) int cut) {
         readTexts(text);
         readTexts("0 1 2 3 0 b 4 5 ".substring(cut) + text);
         readTexts(text + ":" + cut);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsConnection(@ForAll @Size(max = 200) byte[] bytes) {
         readConnection(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAsHeader(@ForAll HeaderFormat format, @ForAll @Size(max = 200) byte[] bytes) {
         readHeader(format, bytes);
     }
 
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void aDamagedFrame(@ForAll HeaderFormat format, @ForAll @IntRange(max = 10_000) int at, @ForAll byte value) {
         byte[] bytes = FrameFixture.bytes(
                 new RemotingFrameEncoder()
@@ -67,7 +67,7 @@ class FrameDecodersFuzzTest {
         readConnection(bytes);
     }
 
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void aDamagedHeader(@ForAll @IntRange(max = 10_000) int at, @ForAll @Size(max = 8) byte[] inserted) {
         byte[] header = ("{\"code\":310,\"language\":\"JAVA\",\"opaque\":1,\"x\":[{\"y\":1}],\"remark\":null,"
                         + "\"extFields\":{\"a\":\"\\u0001ä\\ud83d\\ude42\",\"b\":7,\"c\":true}}")

@@ -21,7 +21,7 @@ import org.apache.rocketmq.remoting.protocol.SerializeType;
 
 /** RocketMQ's own codec and ours understand each other, in both formats. */
 class OfficialCodecTest {
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void readsWhatTheOfficialCodecWrites(
             @ForAll HeaderFormat format,
             @ForAll @ShortRange(min = 0) short code,
@@ -46,7 +46,7 @@ class OfficialCodecTest {
         assertThat(ByteBufUtil.getBytes(frame.body())).isEqualTo(body);
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void theOfficialCodecReadsWhatWeWrite(
             @ForAll HeaderFormat format,
             @ForAll @ShortRange(min = 0) short code,

@@ -9,7 +9,7 @@ import net.jqwik.api.constraints.StringLength;
 import org.junit.jupiter.api.Test;
 
 class ReceiptHandleTest {
-    @Property
+    @Property(seed = "1")
     void whatIsWrittenIsReadBack(
             @ForAll long[] numbers,
             @ForAll int queueId,
@@ -31,7 +31,7 @@ class ReceiptHandleTest {
         return i < numbers.length ? numbers[i] : i;
     }
 
-    @Property
+    @Property(seed = "1")
     void anyTextIsAHandleOrNone(@ForAll String text) {
         ReceiptHandle handle = ReceiptHandle.parse(text);
         if (handle != null) {

@@ -12,7 +12,7 @@ import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.StringLength;
 
 class SmallPartsTest {
-    @Property
+    @Property(seed = "1")
     void numbersAreReadAsTheJdkReadsThem(@ForAll @CharRange(from = '-', to = '9') @StringLength(max = 22) String text) {
         byte[] bytes = ("#" + text + "#").getBytes(US_ASCII);
         boolean isLong = AsciiNumber.isLong(bytes, 1, bytes.length - 1);
@@ -27,7 +27,7 @@ class SmallPartsTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void numbersAreWrittenAsTheJdkWritesThem(@ForAll long value) {
         byte[] bytes = new byte[AsciiNumber.LENGTH_MAX + 1];
         int end = AsciiNumber.format(value, bytes, 1);
@@ -52,7 +52,7 @@ class SmallPartsTest {
         numbersAreWrittenAsTheJdkWritesThem(Long.MAX_VALUE);
     }
 
-    @Property
+    @Property(seed = "1")
     void textBecomesUtf8(@ForAll String text) {
         byte[] bytes = new byte[text.length() * 3];
         int end = 0;
@@ -62,7 +62,7 @@ class SmallPartsTest {
         assertThat(new String(bytes, 0, end, UTF_8)).isEqualTo(new String(text.getBytes(UTF_8), UTF_8));
     }
 
-    @Property
+    @Property(seed = "1")
     void theCacheGivesTheNameThatWasAskedFor(@ForAll String name) {
         byte[] bytes = ("#" + name + "#").getBytes(UTF_8);
         String expected = new String(bytes, 1, bytes.length - 2, UTF_8);

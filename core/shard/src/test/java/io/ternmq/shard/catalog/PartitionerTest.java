@@ -9,13 +9,13 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class PartitionerTest {
-    @Property
+    @Property(seed = "1")
     void aKeyHasOneQueueOfThoseThatThereAre(@ForAll String key, @ForAll @IntRange(min = 1, max = 65_535) int queues) {
         int queue = Partitioner.legacyQueue(key, queues);
         assertThat(queue).isBetween(0, queues - 1).isEqualTo(Partitioner.legacyQueue(key, queues));
     }
 
-    @Property
+    @Property(seed = "1")
     void oneMoreQueueTakesKeysAndMovesNoneBetweenTheOthers(
             @ForAll String key, @ForAll @IntRange(min = 1, max = 1_000) int queues) {
         int before = Partitioner.legacyQueue(key, queues);
@@ -31,7 +31,7 @@ class PartitionerTest {
         assertThat(used).isEqualTo(8);
     }
 
-    @Property
+    @Property(seed = "1")
     void shardAndQueueTogetherAreOneIndexIntoAllPartitions(
             @ForAll String key,
             @ForAll @IntRange(min = 1, max = 16) int shards,
@@ -45,7 +45,7 @@ class PartitionerTest {
         assertThat(index).isEqualTo(Partitioner.queue(catalog, topic(0, shards * queues), key));
     }
 
-    @Property
+    @Property(seed = "1")
     void aTopicFromBeforeTheMarkKeepsItsMapping(@ForAll String key) {
         Catalog catalog = new Catalog();
         assertThat(Partitioner.queue(catalog, topic(10, 8), key)).isEqualTo(Partitioner.legacyQueue(key, 8));

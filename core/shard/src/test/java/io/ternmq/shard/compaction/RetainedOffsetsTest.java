@@ -12,7 +12,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class RetainedOffsetsTest {
-    @Property
+    @Property(seed = "1")
     void givesBackWhatWasAdded(
             @ForAll @Size(max = 200) List<@IntRange(max = 5) Integer> queueSteps,
             @ForAll @Size(min = 200, max = 200) List<@LongRange(min = 1, max = 1L << 40) Long> distances) {

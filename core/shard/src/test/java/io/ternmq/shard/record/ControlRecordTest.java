@@ -94,7 +94,7 @@ class ControlRecordTest {
         assertThatThrownBy(() -> decode(99, new byte[10])).hasMessageContaining("99");
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesAreARecordOrAClearError(@ForAll("kinds") int kind, @ForAll byte[] bytes) {
         try {
             assertThat(decode(kind, bytes).kind()).isEqualTo(kind);

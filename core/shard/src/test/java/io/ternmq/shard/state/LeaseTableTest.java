@@ -52,7 +52,7 @@ class LeaseTableTest {
     }
 
     /** Any order of hand-outs and ends, over checkpoints. */
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void holdsWhatTheRecordsSay(@ForAll long seed) {
         Random random = new Random(seed);
         LeaseTable now = new LeaseTable();

@@ -78,7 +78,7 @@ class ShardStateTest {
     }
 
     /** Slices are written at different moments; whatever came between must be in the state once, wherever replay begins. */
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void aReplayFromSlicesOfDifferentMomentsComesToTheSameState(@ForAll long seed) {
         Random random = new Random(seed);
         StateFixture live = new StateFixture();

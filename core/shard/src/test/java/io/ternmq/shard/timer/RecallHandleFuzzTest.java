@@ -19,14 +19,14 @@ class RecallHandleFuzzTest {
         decode(Base64.getUrlEncoder().encodeToString(bytes));
     }
 
-    @Property
+    @Property(seed = "1")
     void anyText(@ForAll String text, @ForAll @Size(max = 60) byte[] bytes) {
         decode(text);
         decode(Base64.getUrlEncoder().encodeToString(bytes));
         decode(Base64.getUrlEncoder().encodeToString(("v1 orders broker-a " + text).getBytes(StandardCharsets.UTF_8)));
     }
 
-    @Property
+    @Property(seed = "1")
     void aHandleIsReadAsItWasWritten(
             @ForAll @CharRange(from = 'a', to = 'z') @StringLength(min = 1, max = 20) String name,
             @ForAll long dueMs,

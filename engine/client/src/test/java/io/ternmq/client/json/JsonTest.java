@@ -49,7 +49,7 @@ class JsonTest {
         assertThat(table.number(keys.get(1), 0)).isEqualTo(7);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void keysThatAreObjectsAreReadWhateverTheyHold(@ForAll String name, @ForAll long value) {
         String key = JsonText.line(Map.of("topic", name));
         JsonObject table = JsonObject.read(ObjectKeys.quoteKeys("{\"t\":{" + key + ":" + value + "}}"))
@@ -59,13 +59,13 @@ class JsonTest {
         assertThat(table.number(key, 0)).isEqualTo(value);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void textsWithoutSuchKeysStayAsTheyAre(@ForAll String text) {
         String json = JsonText.line(Map.of("a", List.of(Map.of(), Map.of("b", text)), "c", Map.of()));
         assertThat(ObjectKeys.quoteKeys(json)).isEqualTo(json);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void whatIsNoJsonIsLeftToTheParser(@ForAll String text) {
         assertThat(ObjectKeys.quoteKeys("{" + text)).isNotEmpty();
     }
@@ -91,7 +91,7 @@ class JsonTest {
         assertThatThrownBy(() -> JsonObject.read(deep)).isInstanceOf(UnavailableException.class);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void readsBackWhatItWrites(@ForAll String text, @ForAll long number, @ForAll boolean flag) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("text", text);

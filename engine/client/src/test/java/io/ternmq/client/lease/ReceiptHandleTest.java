@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceiptHandleTest {
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void theTextIsTheOneOfRocketMqsClient(
             @ForAll @LongRange(min = 0) long offset,
             @ForAll @LongRange(min = 0) long popTimeMs,

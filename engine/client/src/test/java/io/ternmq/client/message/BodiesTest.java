@@ -32,7 +32,7 @@ class BodiesTest {
         assertThat(theirs.decompress(encoded.bytes())).isEqualTo(LONG);
     }
 
-    @Property(tries = 50)
+    @Property(tries = 50, seed = "1")
     void whatRocketMqsClientCompressesIsMadeWhole(@ForAll CompressionType type, @ForAll byte[] body) throws Exception {
         byte[] compressed = CompressorFactory.getCompressor(type).compress(body, 5);
         int sysFlag = SysFlag.COMPRESSED | type.getCompressionFlag();
@@ -58,7 +58,7 @@ class BodiesTest {
                 .hasMessageContaining("4194304");
     }
 
-    @Property(tries = 50)
+    @Property(tries = 50, seed = "1")
     void aBodyThatCannotBeReadIsHandedOverAsItCame(@ForAll CompressionType type, @ForAll @Size(max = 40) byte[] noise) {
         byte[] body = Arrays.copyOf(new byte[] {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF}, 4 + noise.length);
         System.arraycopy(noise, 0, body, 4, noise.length);

@@ -52,7 +52,7 @@ class PropertiesTextTest {
                 .containsEntry(MessageConst.PROPERTY_TIMER_DELIVER_MS, "1234567");
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void propertiesComeBackAsTheyWent(@ForAll @Size(max = 10) Map<@NotEmpty String, @NotEmpty String> properties) {
         Map<String, String> sound = new HashMap<>();
         properties.forEach((name, value) -> {

@@ -72,7 +72,7 @@ class RecordReaderTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void aCutRecordIsNoticed(@ForAll @IntRange(max = 150) int kept) throws Exception {
         byte[] record = record("one", 4);
         ByteBuf cut = Unpooled.wrappedBuffer(record, 0, Math.min(kept, record.length - 1));

@@ -19,7 +19,7 @@ class BatchFormatTest {
 
     private static final Partition PARTITION = new Partition("t", "b", 0);
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void rocketMqReadsOurBatches(@ForAll @Size(min = 1, max = 20) List<byte[]> bodies) throws Exception {
         List<WireMessage> drafts = new ArrayList<>();
         for (int i = 0; i < bodies.size(); i++) {

@@ -16,7 +16,7 @@ class InFlightRequestsTest {
 
     private static final long START_MS = 1_000_000;
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void eachIsLateOnceAndNeverEarly(@ForAll @Size(max = 50) List<@IntRange(min = 1, max = 60_000) Integer> timeouts) {
         InFlightRequests inFlightRequests = new InFlightRequests();
         for (int timeoutMs : timeouts) {

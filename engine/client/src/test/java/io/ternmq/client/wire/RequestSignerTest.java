@@ -24,7 +24,7 @@ class RequestSignerTest {
 
     private static final String SECRET = "12345678";
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void theSignatureIsTheOneOfRocketMqsClient(
             @ForAll @AlphaChars @StringLength(min = 1, max = 20) String topic, @ForAll byte[] body)
             throws RemotingCommandException {

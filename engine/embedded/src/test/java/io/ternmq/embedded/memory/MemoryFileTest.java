@@ -170,7 +170,7 @@ class MemoryFileTest {
         }
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void anyReadsWritesAndCutsAreThoseOfAnArray(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         byte[] model = new byte[MODEL_BYTES];

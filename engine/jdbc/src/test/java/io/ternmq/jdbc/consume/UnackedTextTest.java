@@ -27,7 +27,7 @@ class UnackedTextTest {
         assertThat(UnackedText.read("", 7)).isEqualTo(new UnackedText(7, 0, List.of()));
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void comesBackAsItWent(@ForAll @Size(max = 40) List<@IntRange(min = 0, max = 5_000) Integer> seeds) {
         List<UnackedMessage> open = new ArrayList<>();
         long pos = 0;

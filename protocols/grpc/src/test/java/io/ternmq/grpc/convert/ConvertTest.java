@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConvertTest {
-    @Property
+    @Property(seed = "1")
     void timesComeBackAsTheyWere(@ForAll @LongRange(min = -1_000_000_000_000L, max = 4_000_000_000_000L) long ms) {
         assertThat(Times.ms(Times.timestamp(ms))).isEqualTo(ms);
         assertThat(Times.ms(Times.duration(ms))).isEqualTo(ms);
@@ -26,7 +26,7 @@ class ConvertTest {
                 .isEqualTo(Long.MIN_VALUE);
     }
 
-    @Property
+    @Property(seed = "1")
     void transactionIdsComeBackAsTheyWere(
             @ForAll @LongRange(min = 0) long position, @ForAll @LongRange(min = 0) long offset) {
         assertThat(TransactionId.decode(TransactionId.encode(position)))

@@ -30,7 +30,7 @@ class TopicNamesTest {
         assertThat(TopicName.of("orders", "paid")).isEqualTo("orders/paid");
     }
 
-    @Property(tries = 2_000)
+    @Property(tries = 2_000, seed = "1")
     void everyNameComesBackFromWhereItsMessagesAre(@ForAll("names") String name) {
         TopicName place = TopicName.of(name);
         Names.checkTopic(place.topic());
@@ -42,7 +42,7 @@ class TopicNamesTest {
                                 : name);
     }
 
-    @Property(tries = 2_000)
+    @Property(tries = 2_000, seed = "1")
     void aFilterMatchesWhatItsLevelsSay(@ForAll("names") String name, @ForAll("filters") String text) {
         TopicFilter filter = TopicFilter.of(text);
         boolean expected = matches(List.of(text.split("/", -1)), List.of(name.split("/", -1)));
@@ -71,7 +71,7 @@ class TopicNamesTest {
                 && matches(filter.subList(1, filter.size()), name.subList(1, name.size()));
     }
 
-    @Property(tries = 5_000)
+    @Property(tries = 5_000, seed = "1")
     void whateverIsWrittenIsAFilterOrHasAProblem(@ForAll String text) {
         if (TopicFilter.validate(text) == null) {
             assertThat(TopicFilter.of(text).toString()).isEqualTo(text);

@@ -47,20 +47,20 @@ class BodiesFuzzTest {
         cut(new String(bytes, StandardCharsets.UTF_8));
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytes(@ForAll @Size(max = 200) byte[] bytes) {
         parse(bytes);
         cut("{\"messageQueueTable\":" + new String(bytes, StandardCharsets.UTF_8));
     }
 
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void aDamagedHeartbeat(@ForAll @IntRange(max = 10_000) int at, @ForAll byte value) {
         byte[] bytes = HEARTBEAT.getBytes(StandardCharsets.UTF_8);
         bytes[at % bytes.length] = value;
         parse(bytes);
     }
 
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void aDamagedBody(
             @ForAll @IntRange(max = 3) int which, @ForAll @IntRange(max = 10_000) int at, @ForAll byte value) {
         byte[] bytes = SMALLER.get(which).getBytes(StandardCharsets.UTF_8);

@@ -26,25 +26,25 @@ class AllocationTest {
 
     private static final int TRIES = 200;
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void averageGivesTheSame(
             @ForAll @IntRange(max = 20) int partitions, @ForAll @IntRange(min = 1, max = 12) int members) {
         same(AllocationStrategies.average(), new AllocateMessageQueueAveragely(), partitions, members);
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void circularGivesTheSame(
             @ForAll @IntRange(max = 20) int partitions, @ForAll @IntRange(min = 1, max = 12) int members) {
         same(AllocationStrategies.circular(), new AllocateMessageQueueAveragelyByCircle(), partitions, members);
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void consistentHashGivesTheSame(
             @ForAll @IntRange(max = 20) int partitions, @ForAll @IntRange(min = 1, max = 12) int members) {
         same(AllocationStrategies.consistentHash(), new AllocateMessageQueueConsistentHash(), partitions, members);
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void machineRoomGivesTheSame(
             @ForAll @IntRange(max = 20) int partitions, @ForAll @IntRange(min = 1, max = 12) int members) {
         AllocateMessageQueueByMachineRoom theirs = new AllocateMessageQueueByMachineRoom();
@@ -52,7 +52,7 @@ class AllocationTest {
         same(AllocationStrategies.machineRoom(List.of("room0", "room2")), theirs, partitions, members);
     }
 
-    @Property(tries = TRIES)
+    @Property(tries = TRIES, seed = "1")
     void nearbyGivesTheSame(
             @ForAll @IntRange(max = 20) int partitions, @ForAll @IntRange(min = 1, max = 12) int members) {
         var resolver = new AllocateMachineRoomNearby.MachineRoomResolver() {
@@ -73,7 +73,7 @@ class AllocationTest {
                 members);
     }
 
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     void aConfigurationGivesWhatItSays(@ForAll @IntRange(min = 2, max = 20) int count) {
         List<Partition> all = partitions(count);
         AllocationStrategy strategy = AllocationStrategies.configured(Map.of("me", List.of(0, 1)));
