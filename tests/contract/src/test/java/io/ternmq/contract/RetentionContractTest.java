@@ -16,6 +16,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.NameEscaping;
@@ -300,8 +301,12 @@ class RetentionContractTest {
         send(30);
         mq.send(Message.to(topic).body(new byte[1_000]).delay(HOUR));
         StorageUse use = server.monitor().storage();
-        assertThat(use.topics().get(0).topic()).isEqualTo(NameEscaping.escape(topic));
-        assertThat(use.topics().get(0).bytes()).isBetween(30_000L, 45_000L);
+        var largest = use.topics().stream()
+                .filter(each -> !each.topic().equals(AuditAdmin.TOPIC)) // grows with the polls of other tests
+                .findFirst()
+                .orElseThrow();
+        assertThat(largest.topic()).isEqualTo(NameEscaping.escape(topic));
+        assertThat(largest.bytes()).isBetween(30_000L, 45_000L);
         assertThat(use.messageBytes()).isGreaterThanOrEqualTo(30_000);
         assertThat(use.timerBytes()).isGreaterThanOrEqualTo(1_000);
         assertThat(use.indexBytes()).isPositive();
