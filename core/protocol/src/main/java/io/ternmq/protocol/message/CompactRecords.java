@@ -2,9 +2,11 @@ package io.ternmq.protocol.message;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.UnsafeApi;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of a response for TernMQ's client, leaving out what they repeat. A record is either written
@@ -37,14 +39,15 @@ public final class CompactRecords {
     private static final int NO_REFERENCE = -1;
 
     private int sysFlag = NO_REFERENCE;
+    private int bodyAt;
+    private int storeTimestampAt;
     private int queueId;
     /** The reference's store host and retry count, which are adjacent. */
-    private int[] storeFields = {};
-    /** What follows the reference's body, with 0 for the length of the properties. */
-    private byte[] referenceTail = {};
+    private Expected storeFields = Expected.NONE;
+    /** The reference's topic, with its length. */
+    private Expected topic = Expected.NONE;
 
-    private int propertiesAt;
-    private byte[] tail = {};
+    private Expected properties = Expected.NONE;
 
     /**
      * Writes a valid record.
@@ -53,20 +56,19 @@ public final class CompactRecords {
      * @return the number of bytes written
      */
     public int write(DirectBuffer src, int index, int length, MutableDirectBuffer dst, int at) {
-        if (hasReferenceHeader(src, index)) {
-            int bodyAt = index + MessageRecordLayout.bodyLength(sysFlag) + Integer.BYTES;
-            int bodyBytes = src.getInt(bodyAt - Integer.BYTES, BIG_ENDIAN);
-            int tailBytes = index + length - bodyAt - bodyBytes;
-            int sameBytes = compareTail(src, bodyAt + bodyBytes, tailBytes);
-            if (sameBytes >= propertiesAt) {
-                int ownBytes = tailBytes - sameBytes;
-                dst.putInt(at, ~bodyBytes, BIG_ENDIAN);
-                copyPlaceAndTimes(src, index, dst, at);
-                dst.putInt(at + SHARED_BYTES, ((sameBytes - propertiesAt) << Short.SIZE) | ownBytes, BIG_ENDIAN);
-                dst.putBytes(at + BODY, src, bodyAt, bodyBytes);
-                dst.putBytes(at + BODY + bodyBytes, tail, sameBytes, ownBytes);
-                return BODY + bodyBytes + ownBytes;
-            }
+        // Two checks cover all accesses below. A check for each would double the cost of a small record.
+        src.boundsCheck(index, length);
+        dst.boundsCheck(at, length);
+        int written = sysFlag == NO_REFERENCE || length < bodyAt
+                ? 0
+                : writeShort(
+                        src.byteArray(),
+                        src.addressOffset() + index,
+                        length,
+                        dst.byteArray(),
+                        dst.addressOffset() + at);
+        if (written > 0) {
+            return written;
         }
         dst.putBytes(at, src, index, length);
         setReference(src, index, length);
@@ -78,40 +80,40 @@ public final class CompactRecords {
         sysFlag = NO_REFERENCE;
     }
 
-    private boolean hasReferenceHeader(DirectBuffer src, int index) {
-        if (sysFlag == NO_REFERENCE
-                || src.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN) != sysFlag
-                || src.getInt(index + MessageRecordLayout.QUEUE_ID) != queueId) {
-            return false;
-        }
-        int at = index + MessageRecordLayout.storeHost(sysFlag);
-        for (int i = 0; i < storeFields.length; i++) {
-            if (src.getInt(at + i * Integer.BYTES) != storeFields[i]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Copies what follows a body to {@link #tail}, and returns how many bytes at its start equal the reference's. */
-    private int compareTail(DirectBuffer src, int index, int bytes) {
-        if (bytes < propertiesAt) {
+    /** Returns 0 if the record has no short form. Touches at most {@code length} bytes from either address. */
+    private int writeShort(byte @Nullable [] src, long record, int length, byte @Nullable [] dst, long out) {
+        int bodyBytes = UnsafeApi.getIntUnaligned(src, record + bodyAt - Integer.BYTES, true);
+        int propertiesBytes = length - bodyAt - topic.bytes - Short.BYTES - bodyBytes;
+        if (bodyBytes < 0
+                || propertiesBytes < 0
+                || propertiesBytes > MessageRecordLayout.PROPERTIES_BYTES_MAX
+                || UnsafeApi.getIntUnaligned(src, record + MessageRecordLayout.SYS_FLAG, true) != sysFlag
+                || UnsafeApi.getIntUnaligned(src, record + MessageRecordLayout.QUEUE_ID, true) != queueId
+                || !storeFields.isAt(src, record + storeTimestampAt + Long.BYTES)
+                || !topic.isAt(src, record + bodyAt + bodyBytes)) {
             return 0;
         }
-        if (tail.length < bytes) {
-            tail = new byte[2 * bytes];
+        long end = record + length;
+        int sharedBytes = properties.commonBytes(src, end - propertiesBytes, propertiesBytes);
+        int ownBytes = propertiesBytes - sharedBytes;
+        int written = BODY + bodyBytes + ownBytes;
+        if (ownBytes <= Long.BYTES) { // usually the end of an id; the surplus is overwritten below
+            copyLong(src, end - Long.BYTES, dst, out + written - Long.BYTES);
+        } else {
+            UnsafeApi.copyMemory(src, end - ownBytes, dst, out + written - ownBytes, ownBytes);
         }
-        src.getBytes(index, tail, 0, bytes);
-        clearPropertiesLength(tail);
-        int different = Arrays.mismatch(tail, 0, bytes, referenceTail, 0, referenceTail.length);
-        return different < 0 ? bytes : different;
+        UnsafeApi.copyMemory(src, record + bodyAt, dst, out + BODY, bodyBytes);
+        UnsafeApi.putIntUnaligned(dst, out, ~bodyBytes, true);
+        copyLong(src, record + MessageRecordLayout.QUEUE_OFFSET, dst, out + QUEUE_OFFSET);
+        copyLong(src, record + MessageRecordLayout.PHYSICAL_OFFSET, dst, out + POSITION);
+        copyLong(src, record + MessageRecordLayout.BORN_TIMESTAMP, dst, out + BORN_TIMESTAMP);
+        copyLong(src, record + storeTimestampAt, dst, out + STORE_TIMESTAMP);
+        UnsafeApi.putIntUnaligned(dst, out + SHARED_BYTES, (sharedBytes << Short.SIZE) | ownBytes, true);
+        return written;
     }
 
-    private void copyPlaceAndTimes(DirectBuffer src, int index, MutableDirectBuffer dst, int at) {
-        dst.putLong(at + QUEUE_OFFSET, src.getLong(index + MessageRecordLayout.QUEUE_OFFSET));
-        dst.putLong(at + POSITION, src.getLong(index + MessageRecordLayout.PHYSICAL_OFFSET));
-        dst.putLong(at + BORN_TIMESTAMP, src.getLong(index + MessageRecordLayout.BORN_TIMESTAMP));
-        dst.putLong(at + STORE_TIMESTAMP, src.getLong(index + MessageRecordLayout.storeTimestamp(sysFlag)));
+    private static void copyLong(byte @Nullable [] src, long from, byte @Nullable [] dst, long to) {
+        UnsafeApi.putLongUnaligned(dst, to, UnsafeApi.getLongUnaligned(src, from));
     }
 
     private void setReference(DirectBuffer src, int index, int length) {
@@ -122,20 +124,56 @@ public final class CompactRecords {
         }
         MessageRecord record = new MessageRecord().wrap(src, index, length);
         sysFlag = flags;
-        queueId = src.getInt(index + MessageRecordLayout.QUEUE_ID);
-        storeFields = new int[MessageRecordLayout.storeHostBytes(flags) / Integer.BYTES + 1];
-        for (int i = 0; i < storeFields.length; i++) {
-            storeFields[i] = src.getInt(index + MessageRecordLayout.storeHost(flags) + i * Integer.BYTES);
-        }
-        int tailAt = record.bodyIndex() + record.bodyLength();
-        propertiesAt = record.propertiesIndex() - tailAt;
-        referenceTail = new byte[index + length - tailAt];
-        src.getBytes(tailAt, referenceTail);
-        clearPropertiesLength(referenceTail);
+        bodyAt = MessageRecordLayout.bodyLength(flags) + Integer.BYTES;
+        storeTimestampAt = MessageRecordLayout.storeTimestamp(flags);
+        queueId = record.queueId();
+        storeFields = new Expected(
+                src,
+                index + MessageRecordLayout.storeHost(flags),
+                MessageRecordLayout.storeHostBytes(flags) + Integer.BYTES);
+        int topicAt = record.bodyIndex() + record.bodyLength();
+        topic = new Expected(src, topicAt, record.propertiesIndex() - Short.BYTES - topicAt);
+        properties = new Expected(src, record.propertiesIndex(), record.propertiesLength());
     }
 
-    private void clearPropertiesLength(byte[] bytes) {
-        bytes[propertiesAt - 1] = 0;
-        bytes[propertiesAt - 2] = 0;
+    /** A field of the reference. In every record, at least eight bytes precede the field. */
+    private static final class Expected {
+        static final Expected NONE = new Expected(new UnsafeBuffer(new byte[Long.BYTES]), Long.BYTES, 0);
+
+        private static final long START = UnsafeApi.arrayBaseOffset(byte[].class) + (long) Long.BYTES;
+
+        final int bytes;
+        /** The field, after eight bytes of padding. */
+        private final byte[] padded;
+
+        Expected(DirectBuffer src, int index, int bytes) {
+            this.bytes = bytes;
+            this.padded = new byte[Long.BYTES + bytes];
+            src.getBytes(index, padded, Long.BYTES, bytes);
+        }
+
+        boolean isAt(byte @Nullable [] src, long address) {
+            return commonBytes(src, address, bytes) == bytes;
+        }
+
+        /** Returns the length of the common prefix with so many bytes at the address. */
+        int commonBytes(byte @Nullable [] src, long address, int available) {
+            int end = Math.min(bytes, available);
+            int at = 0;
+            for (; at <= end - Long.BYTES; at += Long.BYTES) {
+                long different = difference(src, address, at);
+                if (different != 0) {
+                    return at + EightBytes.first(different);
+                }
+            }
+            // The last word ends with the field. The shift drops its bytes that precede the rest.
+            long different = difference(src, address, end - Long.BYTES) >>> (Byte.SIZE * (at + Long.BYTES - end));
+            return Math.min(end, at + EightBytes.first(different));
+        }
+
+        private long difference(byte @Nullable [] src, long address, int at) {
+            return UnsafeApi.getLongUnaligned(src, address + at, false)
+                    ^ UnsafeApi.getLongUnaligned(padded, START + at, false);
+        }
     }
 }

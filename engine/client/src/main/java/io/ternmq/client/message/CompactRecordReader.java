@@ -8,12 +8,14 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.FrameBody;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes one response whose records may have the short form of {@link CompactRecords}. */
 final class CompactRecordReader {
@@ -29,15 +31,21 @@ final class CompactRecordReader {
     private Instant sentAt = Instant.EPOCH;
     private Instant storedAt = Instant.EPOCH;
 
-    /** Properties that begin like those of the reference. */
+    /**
+     * Properties that begin like those of the reference. Most differ only in the end of the id, which needs no array.
+     *
+     * @param own the rest of the properties; null if it has at most eight bytes
+     * @param lastEight otherwise ends with that rest, big-endian
+     */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    record SharedDetails(EncodedDetails reference, long position, int sharedBytes, byte[] own)
+    record SharedDetails(
+            EncodedDetails reference, long position, char sharedBytes, char ownBytes, byte @Nullable [] own, long lastEight)
             implements Supplier<StoredMessage.Details> {
-
         @Override
         public StoredMessage.Details get() {
-            byte[] properties = Arrays.copyOf(reference.properties(), sharedBytes + own.length);
-            System.arraycopy(own, 0, properties, sharedBytes, own.length);
+            byte[] properties = Arrays.copyOf(reference.properties(), sharedBytes + ownBytes);
+            byte[] end = own != null ? own : ByteBuffer.allocate(Long.BYTES).putLong(lastEight).array();
+            System.arraycopy(end, end.length - ownBytes, properties, sharedBytes, ownBytes);
             return new EncodedDetails(
                             reference.broker(),
                             reference.topic(),
@@ -86,9 +94,12 @@ final class CompactRecordReader {
         }
         byte[] body = new byte[bodyBytes];
         view.getBytes(bodyAt, body);
-        byte[] own = new byte[ownBytes];
-        view.getBytes(bodyAt + bodyBytes, own);
         at = bodyAt + bodyBytes + ownBytes;
+        byte[] own = null;
+        if (ownBytes > Long.BYTES) {
+            own = new byte[ownBytes];
+            view.getBytes(at - ownBytes, own);
+        }
         readTimes(start);
         return new StoredMessage(
                 reference.partition(),
@@ -98,7 +109,12 @@ final class CompactRecordReader {
                 sentAt,
                 storedAt,
                 new SharedDetails(
-                        details, view.getLong(start + CompactRecords.POSITION, BIG_ENDIAN), sharedBytes, own));
+                        details,
+                        view.getLong(start + CompactRecords.POSITION, BIG_ENDIAN),
+                        (char) sharedBytes,
+                        (char) ownBytes,
+                        own,
+                        view.getLong(at - Long.BYTES, BIG_ENDIAN)));
     }
 
     private void readTimes(int start) {

@@ -13,14 +13,18 @@ import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.SysFlag;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CompactRecordReaderTest {
 
@@ -55,6 +59,59 @@ class CompactRecordReaderTest {
         byte[] second = encode(fields.properties("UNIQ_KEY\1ac\2".getBytes(UTF_8)), 1);
 
         assertThat(compact(List.of(first, second)).readableBytes()).isEqualTo(first.length + 140 + "c\2".length());
+    }
+
+    @Test
+    void propertiesOfAnyLengthShareExactlyTheirCommonPrefix() {
+        MessageFields fields = fields().body(new UnsafeBuffer(new byte[] {1, 2, 3}), 0, 3);
+        for (int shared = 0; shared < 20; shared++) {
+            for (int own = 0; own < 20; own++) {
+                String prefix = "k\1" + "abcdefghijklmnopqrst".substring(0, shared);
+                String rest = "ABCDEFGHIJKLMNOPQRST".substring(0, own);
+                byte[] first = encode(fields.properties((prefix + "-----").getBytes(UTF_8)), 0);
+                byte[] second = encode(fields.properties((prefix + rest).getBytes(UTF_8)), 1);
+
+                ByteBuf body = compact(List.of(first, second));
+
+                assertThat(body.readableBytes()).isEqualTo(first.length + CompactRecords.BODY + 3 + own);
+                assertThat(content(read(body).get(1)))
+                        .isEqualTo(content(read(Unpooled.wrappedBuffer(second)).get(0)));
+            }
+        }
+    }
+
+    @Test
+    void aTopicThatDiffersInAnyByteIsWrittenInFull() {
+        for (int length = 1; length < 20; length++) {
+            byte[] topic = "t".repeat(length).getBytes(UTF_8);
+            byte[] first = encode(fields().topic(topic), 0);
+            for (int i = 0; i < length; i++) {
+                byte[] other = topic.clone();
+                other[i]++;
+
+                assertThat(compact(List.of(first, encode(fields().topic(other), 1)))
+                                .readableBytes())
+                        .isEqualTo(2 * first.length);
+            }
+        }
+    }
+
+    /** The writer accesses memory without a check for each field. */
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MIN_VALUE, -1, 1, 1_000, Integer.MAX_VALUE})
+    void aWrongBodyLengthNeverMakesTheWriterLeaveItsRange(int bodyLength) {
+        byte[] record = encode(fields(), 0);
+        var compact = new CompactRecords();
+        compact.write(new UnsafeBuffer(record), 0, record.length, new UnsafeBuffer(new byte[record.length]), 0);
+        var wrong = new UnsafeBuffer(record);
+        wrong.putInt(MessageRecordLayout.bodyLength(0), bodyLength, ByteOrder.BIG_ENDIAN);
+        byte[] out = new byte[3 * record.length];
+
+        Throwable unused =
+                catchThrowable(() -> compact.write(wrong, 0, record.length, new UnsafeBuffer(out), record.length));
+
+        assertThat(Arrays.copyOf(out, record.length)).containsOnly(0);
+        assertThat(Arrays.copyOfRange(out, 2 * record.length, out.length)).containsOnly(0);
     }
 
     @Test
