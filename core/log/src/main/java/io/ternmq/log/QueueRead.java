@@ -18,6 +18,7 @@ final class QueueRead {
     private int count;
     private int bytes;
     private int corruptCount;
+    private long bytesMax;
     /** Set when reading the whole span failed, so records are read individually. */
     private boolean oneByOne;
 
@@ -26,6 +27,7 @@ final class QueueRead {
         this.limits = limits;
         this.filter = filter;
         this.sink = sink;
+        this.bytesMax = limits.bytesMax();
     }
 
     void begin(long fromOffset) {
@@ -71,6 +73,7 @@ final class QueueRead {
             if (!deliverSpan(entries, i, spanEnd)) {
                 return false;
             }
+            bytesMax = (long) limits.bytesMax() + Math.min(sink.savedBytes(), limits.savedBytesMax());
             if (nextOffset < entries.firstOffset() + spanEnd) {
                 return true;
             }
@@ -80,11 +83,11 @@ final class QueueRead {
     }
 
     private boolean matches(IndexEntries entries, int i) {
-        return entries.size(i) > 0 && filter.matches(entries.tagHash(i));
+        return entries.size(i) > 0 && (filter == TagFilter.ALL || filter.matches(entries.tagHash(i)));
     }
 
     private boolean isFull(int usedBytes, int usedCount, int nextBytes) {
-        return usedCount >= limits.countMax() || (usedCount > 0 && usedBytes + (long) nextBytes > limits.bytesMax());
+        return usedCount >= limits.countMax() || (usedCount > 0 && usedBytes + (long) nextBytes > bytesMax);
     }
 
     /** Reads the span that starts with entry {@code begin} and returns the index after its last entry. */

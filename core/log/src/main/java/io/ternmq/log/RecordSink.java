@@ -13,4 +13,9 @@ public interface RecordSink {
      * @return false to stop without consuming this record
      */
     boolean accept(DirectBuffer buffer, int index, int length, long offset);
+
+    /** Returns by how many bytes the accepted records were shortened, in total. */
+    default int savedBytes() {
+        return 0;
+    }
 }

@@ -19,6 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class SendAndPullTest {
@@ -167,6 +169,28 @@ class SendAndPullTest {
 
             assertThat(body.getInt(body.getInt(0)) == ~"two".length()).isEqualTo(accepts);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0, 1.1", "1, 1000, 1.9"})
+    void shortFormsFillTheResponseWithAtMostTwiceItsSizeOfStoredRecords(int bodyBytes, int tagBytes, double gainMin) {
+        int bytesMax = 20_000;
+        byte[] batch = BatchBytes.of(
+                Collections.nCopies(100, "x".repeat(bodyBytes)), "UNIQ_KEY\1id\2TAGS\1t" + "t".repeat(tagBytes) + "\2");
+        client.ask(RequestCode.SEND_BATCH_MESSAGE, BrokerFixture.sendFields("orders", 2, Map.of()), batch);
+        Map<String, Object> fields = BrokerFixture.pullFields("g", "orders", 2, 0);
+        fields.putAll(Map.of("maxMsgNums", 100, "maxMsgBytes", bytesMax));
+
+        RemotingFrame full = client.ask(RequestCode.PULL_MESSAGE, fields);
+        fields.put(CompactRecords.FIELD, true);
+        RemotingFrame compact = client.ask(RequestCode.PULL_MESSAGE, fields);
+
+        int recordBytes = full.body().getInt(full.body().readerIndex());
+        int fullCount = bytesMax / recordBytes;
+        assertThat(full.getLong("nextBeginOffset")).isEqualTo(fullCount);
+        assertThat(compact.body().readableBytes()).isLessThanOrEqualTo(bytesMax);
+        assertThat(compact.getLong("nextBeginOffset"))
+                .isBetween((long) (gainMin * fullCount), 2L * bytesMax / recordBytes);
     }
 
     @Test

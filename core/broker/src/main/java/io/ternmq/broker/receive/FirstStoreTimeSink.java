@@ -25,4 +25,9 @@ final class FirstStoreTimeSink implements RecordSink {
         }
         return records.accept(buffer, index, length, offset);
     }
+
+    @Override
+    public int savedBytes() {
+        return records.savedBytes();
+    }
 }

@@ -82,7 +82,7 @@ final class ReadJob {
         this.claim = claim;
         this.member = client.member();
         this.filter = TagCollisionFilter.matcher(request.subscription(), request.isExact());
-        this.limits = new ReadLimits(request.countMax(), request.bytesMax(), SCAN_COUNT_MAX);
+        this.limits = new ReadLimits(request.countMax(), request.bytesMax(), SCAN_COUNT_MAX, request.bytesMax());
         this.offset = request.offset();
     }
 

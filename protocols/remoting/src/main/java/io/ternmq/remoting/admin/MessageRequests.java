@@ -120,7 +120,8 @@ public final class MessageRequests {
                     RecordBuffer records = new RecordBuffer(exchange.connection(), BYTES_EXPECTED);
                     boolean succeeded = false;
                     try {
-                        RecordsRead result = new RecordsRead(records.buffer(), reader.apply(shard, records));
+                        long value = reader.apply(shard, records);
+RecordsRead result = new RecordsRead(records.buffer(), value);
                         succeeded = true;
                         return result;
                     } finally {

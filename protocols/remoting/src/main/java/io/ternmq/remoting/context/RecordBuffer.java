@@ -22,6 +22,7 @@ public final class RecordBuffer implements RecordSink {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private int end;
     private int lastIndex;
+    private int savedBytes;
 
     /**
      * Allocates the buffer.
@@ -52,10 +53,16 @@ public final class RecordBuffer implements RecordSink {
             view.putBytes(end, buffer, index, length);
             end += length;
         } else {
-            end += compact.write(buffer, index, length, view, end);
+            int written = compact.write(buffer, index, length, view, end);
+            end += written;
+            savedBytes += length - written;
         }
-        bytes.writerIndex(end);
         return true;
+    }
+
+    @Override
+    public int savedBytes() {
+        return savedBytes;
     }
 
     /** Like {@link #accept}, for a record that is neither shortened nor a reference for others. */
@@ -70,7 +77,7 @@ public final class RecordBuffer implements RecordSink {
     }
 
     private void grow(int length) {
-        bytes.ensureWritable(length);
+        buffer().ensureWritable(length);
         ByteBuffer memory = bytes.nioBuffer(0, bytes.capacity());
         view.wrap(memory, memory.position(), memory.remaining());
     }
@@ -85,11 +92,11 @@ public final class RecordBuffer implements RecordSink {
      * towards the limit on unread responses.
      */
     public ByteBuf finish() {
-        return Math.max(end, INITIAL_BYTES_MIN) < bytes.capacity() * USED_SHARE_MIN ? bytes.capacity(end) : bytes;
+        return Math.max(end, INITIAL_BYTES_MIN) < bytes.capacity() * USED_SHARE_MIN ? buffer().capacity(end) : buffer();
     }
 
-    /** Returns the collected records. The caller must release the buffer. */
+    /** Returns the records collected so far. The caller must release the buffer. */
     public ByteBuf buffer() {
-        return bytes;
+        return bytes.writerIndex(end);
     }
 }
