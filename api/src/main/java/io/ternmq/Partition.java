@@ -1,5 +1,8 @@
 package io.ternmq;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An ordered part of a topic; RocketMQ calls it a message queue.
  *
@@ -14,6 +17,21 @@ public record Partition(String topic, String broker, int id) implements Comparab
         int byTopic = topic.compareTo(other.topic);
         int byBroker = byTopic != 0 ? byTopic : broker.compareTo(other.broker);
         return byBroker != 0 ? byBroker : Integer.compare(id, other.id);
+    }
+
+    // Written out, because the generated methods make every map lookup slow to compile, and clients do many.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof Partition that
+                        && id == that.id
+                        && Objects.equals(topic, that.topic)
+                        && Objects.equals(broker, that.broker));
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * Objects.hashCode(topic) + Objects.hashCode(broker)) + id;
     }
 
     @Override

@@ -39,12 +39,19 @@ final class CompactRecordReader {
      */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record SharedDetails(
-            EncodedDetails reference, long position, char sharedBytes, char ownBytes, byte @Nullable [] own, long lastEight)
+            EncodedDetails reference,
+            long position,
+            char sharedBytes,
+            char ownBytes,
+            byte @Nullable [] own,
+            long lastEight)
             implements Supplier<StoredMessage.Details> {
         @Override
         public StoredMessage.Details get() {
             byte[] properties = Arrays.copyOf(reference.properties(), sharedBytes + ownBytes);
-            byte[] end = own != null ? own : ByteBuffer.allocate(Long.BYTES).putLong(lastEight).array();
+            byte[] end = own != null
+                    ? own
+                    : ByteBuffer.allocate(Long.BYTES).putLong(lastEight).array();
             System.arraycopy(end, end.length - ownBytes, properties, sharedBytes, ownBytes);
             return new EncodedDetails(
                             reference.broker(),

@@ -73,10 +73,13 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     /** Discovers a newly created topic and added partitions. */
     private void refreshPartitions() {
         Instant now = engine.clock().instant();
-        if (!next.isEmpty() && now.isBefore(nextRefresh)) {
-            return;
+        if (next.isEmpty() || !now.isBefore(nextRefresh)) {
+            nextRefresh = now.plus(REFRESH_INTERVAL);
+            addNewPartitions();
         }
-        nextRefresh = now.plus(REFRESH_INTERVAL);
+    }
+
+    private void addNewPartitions() {
         List<Partition> partitions = Awaiting.get(engine.readable(plan.topic()));
         Awaiting.get(plan.positions().initOffsets(plan.topic(), partitions));
         for (Partition partition : partitions) {

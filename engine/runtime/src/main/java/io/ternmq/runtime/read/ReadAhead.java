@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched. A
- * partition holds at most two responses. Not thread-safe.
+ * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched, and two
+ * once the caller has reached a prefetched one. A partition holds at most three responses. Not thread-safe.
  */
 final class ReadAhead {
-    /** With responses of 512 KiB, a reader holds about 8 MiB at most. */
+
+    /** With responses of 512 KiB, a reader holds about 12 MiB of records at most. */
     static final int PARTITIONS_MAX = 8;
 
     /** A response with this many messages is taken as a sign of a backlog. */
@@ -30,10 +30,9 @@ final class ReadAhead {
 
     /**
      * @param offset where the buffered response continues
-     * @param following the request for the messages after it; null if none was sent
+     * @param following the responses after it, in order
      */
-    private record Fetched(
-            long offset, ReadResponse buffered, @Nullable CompletableFuture<ReadResponse> following) {}
+    private record Fetched(long offset, ReadResponse buffered, List<CompletableFuture<ReadResponse>> following) {}
 
     /** @param fetchCount the messages to request ahead; 0 to request only what the caller asks for */
     ReadAhead(Function<ReadRequest, CompletableFuture<ReadResponse>> engine, int fetchCount) {
@@ -45,39 +44,65 @@ final class ReadAhead {
     ReadResponse read(ReadRequest request) {
         Fetched ahead = fetched.remove(request.partition());
         if (ahead == null || ahead.offset() != request.offset()) {
-            return take(request, Awaiting.get(engine.apply(request)));
+            return take(request, Awaiting.get(send(request)));
         }
-        CompletableFuture<ReadResponse> following = ahead.following();
-        if (!ahead.buffered().messages().isEmpty() || following == null) {
+        List<CompletableFuture<ReadResponse>> following = ahead.following();
+        if (!ahead.buffered().messages().isEmpty() || following.isEmpty()) {
             return take(request, ahead.buffered(), following);
         }
         // A prefetched empty response or failure may be stale by now. Keep the offset, because it may come from a
         // reset.
         var empty = new ReadResponse(List.of(), request.offset());
-        ReadResponse response = Awaiting.get(following.exceptionally(failure -> empty));
-        return response.messages().isEmpty()
-                ? take(request, Awaiting.get(engine.apply(at(request, response.nextOffset(), request.countMax()))))
-                : take(request, response);
+        ReadResponse response = Awaiting.get(following.get(0).exceptionally(failure -> empty));
+        if (response.messages().isEmpty()) {
+            return take(request, Awaiting.get(send(at(request, response.nextOffset(), request.countMax()))));
+        }
+        if (!isBacklog(response)) {
+            return take(request, response, List.of());
+        }
+        CompletableFuture<ReadResponse> next = following.size() > 1 ? following.get(1) : prefetch(request, response);
+        // Sent on the engine's thread as soon as its offset is known, so that the server need not wait for the caller.
+        return take(request, response, List.of(next, next.thenCompose(previous -> prefetch(request, previous))));
     }
 
     private ReadResponse take(ReadRequest request, ReadResponse response) {
-        boolean readsAhead =
-                fetchCount > 0 && response.messages().size() >= BACKLOG_COUNT_MIN && fetched.size() < PARTITIONS_MAX;
-        return take(
-                request, response, readsAhead ? engine.apply(at(request, response.nextOffset(), fetchCount)) : null);
+        boolean readsAhead = fetchCount > 0 && isBacklog(response) && fetched.size() < PARTITIONS_MAX;
+        return take(request, response, readsAhead ? List.of(prefetch(request, response)) : List.of());
+    }
+
+    private static boolean isBacklog(ReadResponse response) {
+        return response.messages().size() >= BACKLOG_COUNT_MIN;
+    }
+
+    /** Requests the messages after a response, if it shows a backlog. Callable from any thread. */
+    private CompletableFuture<ReadResponse> prefetch(ReadRequest request, ReadResponse previous) {
+        return isBacklog(previous)
+                ? send(at(request, previous.nextOffset(), fetchCount))
+                : CompletableFuture.completedFuture(new ReadResponse(List.of(), previous.nextOffset()));
     }
 
     /** Returns as many of the messages as were requested, and keeps the rest. */
     private ReadResponse take(
-            ReadRequest request, ReadResponse response, @Nullable CompletableFuture<ReadResponse> following) {
+            ReadRequest request, ReadResponse response, List<CompletableFuture<ReadResponse>> following) {
         List<StoredMessage> messages = response.messages();
         int count = Math.min(request.countMax(), messages.size());
         long nextOffset = count < messages.size() ? messages.get(count).offset() : response.nextOffset();
-        if (count < messages.size() || following != null) {
+        if (count < messages.size() || !following.isEmpty()) {
             var rest = new ReadResponse(messages.subList(count, messages.size()), response.nextOffset());
             fetched.put(request.partition(), new Fetched(nextOffset, rest, following));
         }
         return new ReadResponse(messages.subList(0, count), nextOffset);
+    }
+
+    /**
+     * Calls the engine through a future, which the JIT compiler does not inline. It would otherwise compile the whole
+     * request path into each method of a read, for most of a second, although most reads send no request.
+     */
+    private CompletableFuture<ReadResponse> send(ReadRequest request) {
+        var start = new CompletableFuture<ReadRequest>();
+        CompletableFuture<ReadResponse> response = start.thenCompose(engine);
+        start.complete(request);
+        return response;
     }
 
     private static ReadRequest at(ReadRequest request, long offset, int countMax) {

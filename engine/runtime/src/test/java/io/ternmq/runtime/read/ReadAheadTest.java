@@ -64,8 +64,11 @@ class ReadAheadTest {
     }
 
     private ReadResponse read(int partition, long offset, int countMax) {
-        return readAhead.read(new ReadRequest(
-                "g", new Partition("t", "b", partition), offset, Filter.all(), countMax, Duration.ZERO));
+        return readAhead.read(request(partition, offset, countMax));
+    }
+
+    private static ReadRequest request(int partition, long offset, int countMax) {
+        return new ReadRequest("g", new Partition("t", "b", partition), offset, Filter.all(), countMax, Duration.ZERO);
     }
 
     @ParameterizedTest
@@ -93,6 +96,28 @@ class ReadAheadTest {
                     .isEqualTo(offsets);
             positions[partition] = response.nextOffset();
         }
+    }
+
+    @Test
+    void theSecondPrefetchIsSentWhenTheFirstArrivesAndNoThirdFollows() {
+        ends[0] = 100_000;
+        var arrival = new CompletableFuture<Boolean>();
+        var held = new ReadAhead(
+                request ->
+                        requests.size() == 2 ? respond(request).thenCombine(arrival, (r, any) -> r) : respond(request),
+                FETCH_COUNT);
+        long offset = held.read(request(0, 0, 100)).nextOffset();
+        assertThat(requests).hasSize(2);
+        held.read(request(0, offset, 100));
+        assertThat(requests).hasSize(3);
+
+        arrival.complete(true);
+
+        assertThat(requests)
+                .hasSize(4)
+                .extracting(ReadRequest::offset)
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 
     @Test

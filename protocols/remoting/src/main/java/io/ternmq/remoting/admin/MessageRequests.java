@@ -121,7 +121,7 @@ public final class MessageRequests {
                     boolean succeeded = false;
                     try {
                         long value = reader.apply(shard, records);
-RecordsRead result = new RecordsRead(records.buffer(), value);
+                        RecordsRead result = new RecordsRead(records.buffer(), value);
                         succeeded = true;
                         return result;
                     } finally {
