@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param broadcastEnabled whether broadcast consumption is allowed
  * @param ordered whether it is declared to consume in order
  * @param retriesMax the number of redeliveries before a message is dead-lettered
- * @param retryDelays the delays of the first few retries
+ * @param retryDelays the delay before each retry, in ISO 8601; the last one applies to all later retries
  * @param attributes its settings by name
  */
 public record GroupView(

@@ -90,6 +90,12 @@ class ReleasedDataTest {
                         .toList();
                 ((ArrayNode) topics).removeAll().addAll(sorted);
             }
+            // The release listed at most five retry delays, and no more than retriesMax.
+            for (JsonNode group : recorded.findParents("retryDelays")) {
+                ArrayNode delays = (ArrayNode) group.get("retryDelays");
+                String rest = delays.isEmpty() ? "10S 1M" : "4M 5M 6M 7M 8M 9M 10M 20M 30M 1H 2H";
+                List.of(rest.split(" ")).forEach(delay -> delays.add("PT" + delay));
+            }
         }
         return recorded;
     }

@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
 public final class Groups implements GroupAdmin {
     private static final String LANES = "TERN_LANES";
-    private static final int DELAYS_SHOWN = 5;
     private final ShardAccess shard;
     private final Members clients;
     private final Backlog backlog;
@@ -250,9 +249,8 @@ public final class Groups implements GroupAdmin {
     }
 
     private static List<String> delays(GroupConfig group) {
-        return IntStream.range(0, Math.min(group.retryMax(), DELAYS_SHOWN))
-                .mapToObj(retry ->
-                        Duration.ofMillis(group.retryPolicy().delayMs(retry)).toString())
+        return RetryPolicy.retryDelaysMs(group.retryPolicy()).stream()
+                .map(delayMs -> Duration.ofMillis(delayMs).toString())
                 .toList();
     }
 

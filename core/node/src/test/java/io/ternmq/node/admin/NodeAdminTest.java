@@ -9,6 +9,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -56,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +141,27 @@ class NodeAdminTest {
                         "owner user put root done",
                         "owner topic create orders done");
         assertThat(owner().audit().list("a good password", ALL).items()).isEmpty();
+    }
+
+    @Test
+    void aGroupListsItsWholeRetryPolicy() throws IOException {
+        start(1, false);
+        assertThat(retryDelaysOf(Backoff.CLASSIC))
+                .hasSize(16)
+                .startsWith("PT10S")
+                .endsWith("PT1H", "PT2H");
+        assertThat(retryDelaysOf(new Backoff(null, 1_000, 60_000, 2)))
+                .containsExactly("PT1S", "PT2S", "PT4S", "PT8S", "PT16S", "PT32S", "PT1M");
+        assertThat(retryDelaysOf(Backoff.of(List.of(1_000L, 1_000L, 2_000L, 2_000L))))
+                .containsExactly("PT1S", "PT1S", "PT2S");
+        assertThat(retryDelaysOf(Backoff.of(LongStream.range(0, 254).boxed().toList())))
+                .hasSize(254);
+    }
+
+    private List<String> retryDelaysOf(Backoff backoff) {
+        return owner().groups()
+                .put("billing", new GroupAdmin.Change(null, null, null, 3, backoff, null))
+                .retryDelays();
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.ternmq.shard.catalog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The delay before a failed message is redelivered, when the consumer does not specify one. */
 public sealed interface RetryPolicy {
@@ -19,6 +20,16 @@ public sealed interface RetryPolicy {
      * @return milliseconds, 0 to {@link #DELAY_MS_MAX}
      */
     long delayMs(int retries);
+
+    /** Returns the delay before each retry in milliseconds, up to the one that applies to all further retries. */
+    static List<Long> retryDelaysMs(RetryPolicy policy) {
+        int last = Custom.COUNT_MAX - Custom.FIRST - 1; // no policy changes after this retry
+        long finalMs = policy.delayMs(last);
+        while (last > 0 && policy.delayMs(last - 1) == finalMs) {
+            last--;
+        }
+        return IntStream.rangeClosed(0, last).mapToObj(policy::delayMs).toList();
+    }
 
     record Classic() implements RetryPolicy {
         private static final long[] MILLIS = {

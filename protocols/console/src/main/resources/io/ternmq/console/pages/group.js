@@ -106,7 +106,7 @@ function lagCard(group, topic, topics, history) {
 function settings(group) {
   return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
     [t('Maximum retries'), number(group.retriesMax)],
-    ...(has('settings') ? [[t('Retry delays'), group.retryDelays.map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
+    ...(has('settings') ? [[t('Retry delays'), group.retryDelays.slice(0, group.retriesMax).map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
     [t('Ordered consumption'), group.ordered ? t('yes') : t('no')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
     ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)]),
