@@ -61,6 +61,7 @@ public final class Compaction implements Relocator {
     private final MessageCopier copier = new MessageCopier();
     private final ReadScratch scanScratch = new ReadScratch();
     private final ReadScratch versionScratch = new ReadScratch();
+    private final SkippableChunks chunks = new SkippableChunks();
     private volatile @Nullable CompactionScan scan;
     private boolean moving;
     /** Whether the scan was begun by {@link #scanRetained}. */
@@ -128,7 +129,7 @@ public final class Compaction implements Relocator {
 
     private void begin(int[] queueNos, long before) {
         movesAll = false;
-        begin(new CompactionScan(log, queueNos, before, queueNo -> Long.MAX_VALUE, retainedListBytesMax));
+        begin(new CompactionScan(log, queueNos, before, queueNo -> Long.MAX_VALUE, retainedListBytesMax, chunks));
     }
 
     private void begin(CompactionScan next) {
@@ -145,7 +146,7 @@ public final class Compaction implements Relocator {
      */
     public void scanRetained(int[] queueNos, long before, IntToLongFunction keepFrom) {
         movesAll = true;
-        begin(new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax));
+        begin(new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax, chunks));
     }
 
     /**

@@ -50,6 +50,7 @@ final class CompactionScan {
     private final long before;
     private final IntToLongFunction keepFrom;
     private final int retainedListBytesMax;
+    private final SkippableChunks chunks;
     private final RetainedOffsets retained;
     private final IndexEntries entries = new IndexEntries(STEP_COUNT);
     private final IndexEntries entry = new IndexEntries(1);
@@ -57,6 +58,7 @@ final class CompactionScan {
     private final KeyBatch newest = new KeyBatch(STEP_COUNT);
     private final LongArrayList versions = new LongArrayList();
     private final MessageRecord record = new MessageRecord();
+    private boolean isStarted;
     private int nextQueue;
     /** The last queue with an unreadable message. */
     private int unreadQueueNo = -1;
@@ -92,8 +94,16 @@ final class CompactionScan {
      * @param keepFrom for a queue, the offset from which all messages are retained; earlier ones are compacted
      * @param retainedListBytesMax the size limit of the list of retained messages. If the list overflows, the listed
      *     messages are copied to the end of the log first, and another scan then finds the rest
+     * @param chunks shared by the log's scans, which run one after the other
      */
-    CompactionScan(CommitLog log, int[] queueNos, long before, IntToLongFunction keepFrom, int retainedListBytesMax) {
+    CompactionScan(
+            CommitLog log,
+            int[] queueNos,
+            long before,
+            IntToLongFunction keepFrom,
+            int retainedListBytesMax,
+            SkippableChunks chunks) {
+        this.chunks = chunks;
         this.keepFrom = keepFrom;
         this.retainedListBytesMax = retainedListBytesMax;
         this.log = log;
@@ -110,7 +120,7 @@ final class CompactionScan {
 
     /** Returns a new scan of the same range. */
     CompactionScan again() {
-        return new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax);
+        return new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax, chunks);
     }
 
     /** Returns whether this scan is for the same queues and ends within the given range. */
@@ -152,6 +162,10 @@ final class CompactionScan {
 
     /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
     void work(ReadScratch scratch, ReadScratch versionScratch) {
+        if (!isStarted) {
+            isStarted = true;
+            chunks.beginScan(before, log.committedPosition());
+        }
         for (int i = 0; i < STEP_COUNT && isQueueOutOfRange(); i++) {
             nextQueue++;
             beginQueue();
@@ -181,16 +195,21 @@ final class CompactionScan {
     private void collect(int queueNo, ReadScratch scratch) {
         candidates.clear();
         newest.clear();
-        int count = log.queues().copy(queueNo, nextOffset, STEP_COUNT, entries);
+        if (nextOffset == 0) {
+            chunks.beginQueue(queueNo, log.queues().minOffset(queueNo));
+        }
+        int count = log.queues().copy(queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
         long keptOffset = keepFrom.applyAsLong(queueNo);
         cost += count;
         for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
-            if (entries.isHole(i) || entries.position(i) >= before) {
+            long position = entries.isHole(i) ? Long.MAX_VALUE : entries.position(i);
+            chunks.observe(entries.offset(i), position);
+            if (position >= before) {
                 continue;
             }
             if (entries.offset(i) >= keptOffset) {
                 int size = entries.size(i) + Compaction.ROW_BYTES;
-                candidates.add(new Candidate(queueNo, entries.offset(i), entries.position(i), size, null, false));
+                candidates.add(new Candidate(queueNo, entries.offset(i), position, size, null, false));
                 keptBytes += size;
                 continue;
             }

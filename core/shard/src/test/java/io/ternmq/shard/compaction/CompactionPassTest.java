@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.CachedEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -106,6 +107,49 @@ class CompactionPassTest {
         List<Long> offsets = offsetsBehind(before);
         assertThat(offsets).hasSize(300).doesNotContain(7L, 307L).contains(306L, 308L, 599L, 600L);
         assertThat(commandCount).isGreaterThan(3);
+    }
+
+    @Test
+    void aScanSkipsWhatAnEarlierScanFoundOutsideItsRange() {
+        compaction = new Compaction(log, state);
+        int count = 20_000;
+        long lastPosition = 0;
+        for (int i = 0; i < count; i++) {
+            lastPosition = append(COMPACTED, "key", 1);
+        }
+        long firstCopy = log.endPosition();
+        long allBytes = scanRetained(firstCopy).bytes();
+        while (!compaction.relocate(firstCopy, this::execute)) {
+            log.workOnCheckpoint(clock.time());
+        }
+
+        assertThat(scanRetained(lastPosition).cost()).isGreaterThanOrEqualTo(count);
+        assertThat(scanRetained(firstCopy).cost()).isLessThan(count / 4);
+
+        for (int offset : new int[] {0, 4_095, 4_096, 10_000, count - 1}) {
+            IndexEntries entry = new IndexEntries(1);
+            assertThat(log.queues().copy(COMPACTED, offset, 1, entry)).isOne();
+            assertThat(scanRetained(entry.position(0) + 1).bytes()).isEqualTo(allBytes / count * (offset + 1));
+            assertThat(scanRetained(firstCopy).bytes()).isZero();
+        }
+
+        // The second lap stops inside a chunk, which then holds early and late positions.
+        long secondCopy = log.endPosition();
+        IndexEntries entry = new IndexEntries(1);
+        assertThat(log.queues().copy(COMPACTED, 5_000, 1, entry)).isOne();
+        assertThat(scanRetained(entry.position(0)).bytes()).isEqualTo(allBytes / count * 5_000);
+        while (!compaction.relocate(entry.position(0), this::execute)) {
+            log.workOnCheckpoint(clock.time());
+        }
+        assertThat(scanRetained(entry.position(0)).bytes()).isZero();
+        assertThat(scanRetained(secondCopy).bytes()).isEqualTo(allBytes / count * (count - 5_000));
+        assertThat(scanRetained(log.endPosition()).bytes()).isEqualTo(allBytes);
+    }
+
+    private Compaction.Found scanRetained(long before) {
+        compaction.scanRetained(new int[] {COMPACTED}, before, queueNo -> 0);
+        survey();
+        return Objects.requireNonNull(compaction.found());
     }
 
     @Test
