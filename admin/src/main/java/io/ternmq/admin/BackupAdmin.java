@@ -97,6 +97,7 @@ public interface BackupAdmin {
      * @param last the last complete backup, wherever it was written
      * @param running the server's backup in progress
      * @param failure why the server's last backup failed or has a problem; null after a success
+     * @param restoreId the random id of the restore that created this server's data; null if it was never restored
      */
     record BackupStatus(
             String destination,
@@ -104,7 +105,8 @@ public interface BackupAdmin {
             int keep,
             @Nullable BackupSummary last,
             @Nullable BackupProgress running,
-            @Nullable String failure) {}
+            @Nullable String failure,
+            @Nullable String restoreId) {}
 
     /**
      * A shard's log, as it was pinned.

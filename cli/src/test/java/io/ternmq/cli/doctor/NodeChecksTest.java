@@ -67,7 +67,7 @@ class NodeChecksTest {
     void judgesTheLastBackupByItsSchedule(long ageHours, long intervalHours, String failure, Level level) {
         Instant time = NOW.minus(Duration.ofHours(ageHours));
         var last = new BackupAdmin.BackupSummary("1", "/backups", time, time, 1, 1, 1, false, false);
-        var status = new BackupAdmin.BackupStatus("/backups", intervalHours * 3600, 0, last, null, failure);
+        var status = new BackupAdmin.BackupStatus("/backups", intervalHours * 3600, 0, last, null, failure, null);
 
         assertThat(Examination.backup(status, NOW).level()).isEqualTo(level);
     }

@@ -2,8 +2,6 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.record.RecordOutput;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.state.ShardState;
 
 /**
@@ -18,20 +16,9 @@ public final class RetentionHold {
 
     private RetentionHold() {}
 
-    /**
-     * Appends the hold record to a log that has no writer and is then closed without a checkpoint. The record reuses
-     * the previous entry's timestamp, so that the time since then still counts as downtime.
-     */
+    /** Appends the hold record, under the conditions of {@link OfflineSettings#put}. */
     public static void append(CommitLog log, long untilMs) {
-        SettingPut record = new SettingPut(KEY, Long.toString(untilMs));
-        RecordOutput payload = new RecordOutput();
-        record.encode(payload);
-        log.beginBatch(log.lastTimeMs());
-        log.beginCommand();
-        long unused = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
-        log.endCommand();
-        log.publish(log.write());
-        log.fsync();
+        OfflineSettings.put(log, KEY, Long.toString(untilMs));
     }
 
     /** Returns whether nothing may expire now. Shard thread only. */

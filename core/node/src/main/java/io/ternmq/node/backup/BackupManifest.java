@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Lists everything that one backup consists of. It is written last, so a backup exists once its manifest does.
  *
  * @param series the id of the first backup in this unbroken history of the logs
+ * @param restoreId see {@link Restore#ID}; empty if the server was never restored
  * @param keyFingerprint empty if the logs hold no secrets
  * @param shards by number
  */
-record BackupManifest(String id, String series, String keyFingerprint, long copiedBytes, List<ShardImage> shards) {
+record BackupManifest(
+        String id, String series, String restoreId, String keyFingerprint, long copiedBytes, List<ShardImage> shards) {
     static final String PREFIX = "backup-";
 
     /** Enough for about 6 TB of log. */
@@ -136,7 +138,8 @@ record BackupManifest(String id, String series, String keyFingerprint, long copi
     void write(BackupStore store) throws IOException {
         StringBuilder text = new StringBuilder();
         line(text, HEAD);
-        line(text, "backup", id, series, keyFingerprint.isEmpty() ? NO_KEY : keyFingerprint, copiedBytes);
+        String key = keyFingerprint.isEmpty() ? NO_KEY : keyFingerprint;
+        line(text, "backup", id, series, key, copiedBytes + (restoreId.isEmpty() ? "" : " " + restoreId));
         for (ShardImage shard : shards) {
             line(text, "shard", Long.toHexString(shard.logId), shard.timeMs, shard.tail.position, shard.tail.checksum);
             for (StoredBase base : shard.bases) {
@@ -218,7 +221,12 @@ record BackupManifest(String id, String series, String keyFingerprint, long copi
             }
         }
         return new BackupManifest(
-                head[1], head[2], head[3].equals(NO_KEY) ? "" : head[3], Long.parseLong(head[4]), shards);
+                head[1],
+                head[2],
+                head.length > 5 ? head[5] : "",
+                head[3].equals(NO_KEY) ? "" : head[3],
+                Long.parseLong(head[4]),
+                shards);
     }
 
     private static <T> T last(List<T> list) {

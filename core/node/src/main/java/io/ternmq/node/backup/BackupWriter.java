@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -52,10 +53,10 @@ public final class BackupWriter {
      */
     @SuppressWarnings("try") // the resource is only held, as a lock
     public Result run(int keep) throws IOException {
-        BackupStatus unused = source.backups().status(); // an engine without backups fails before any file is created
+        BackupStatus status = source.backups().status(); // an engine without backups fails before any file is created
         try (Closeable lock = store.lock()) {
             List<String> warnings = new ArrayList<>();
-            BackupManifest manifest = copy(warnings);
+            BackupManifest manifest = copy(Objects.requireNonNullElse(status.restoreId(), ""), warnings);
             Map<String, Long> stored = store.list(BackupPiece.PREFIX);
             Optional<BackupPiece> lost =
                     manifest.pieces().filter(piece -> !piece.isIn(stored)).findFirst();
@@ -67,10 +68,10 @@ public final class BackupWriter {
         }
     }
 
-    private BackupManifest copy(List<String> warnings) throws IOException {
+    private BackupManifest copy(String restoreId, List<String> warnings) throws IOException {
         List<String> brokers = source.shards();
         List<String> ids = BackupManifest.ids(store);
-        BackupManifest previous = previous(ids, brokers.size());
+        BackupManifest previous = previous(ids, restoreId, brokers.size());
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
         var corrupt = new CorruptPieces(store, previous);
         corrupt.exclude(stored, pacer);
@@ -95,17 +96,23 @@ public final class BackupWriter {
         return new BackupManifest(
                 id,
                 previous != null && continues ? previous.series() : id,
+                restoreId,
                 keyFingerprint,
                 copiedBytes,
                 List.of(images));
     }
 
-    /** Returns the newest readable backup, if it has the same number of shards. */
-    private @Nullable BackupManifest previous(List<String> ids, int shardCount) {
+    /**
+     * Returns the newest readable backup, if it has the same number of shards. Backups with another restore id are
+     * skipped, so that a restored server and its original never continue, and then prune, each other's series.
+     */
+    private @Nullable BackupManifest previous(List<String> ids, String restoreId, int shardCount) {
         for (String id : ids) {
             try {
                 BackupManifest manifest = BackupManifest.read(store, id);
-                return manifest.shards().size() == shardCount ? manifest : null;
+                if (manifest.restoreId().equals(restoreId)) {
+                    return manifest.shards().size() == shardCount ? manifest : null;
+                }
             } catch (IOException unreadable) {
                 // pruning reports it
             }

@@ -14,10 +14,12 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.node.backup.BackupManifest.ShardImage;
 import io.ternmq.node.backup.BackupManifest.StoredBase;
 import io.ternmq.protocol.BufferAccess;
+import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.RetentionHold;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.SettingKey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -46,6 +49,12 @@ public final class Restore {
     public static final long EVERYTHING = Long.MAX_VALUE;
 
     static final String MARKER = DataFormat.RESTORING;
+
+    /**
+     * The key of a random id that each restore writes into its logs. A restored log equals the original up to the
+     * restore point, so only this id tells their backups apart.
+     */
+    static final SettingKey ID = new SettingKey(SettingKey.BACKUP, "restore-id");
 
     private static final String SHARD = "shard-0";
     private static final String SHARDS = "shards";
@@ -230,6 +239,7 @@ public final class Restore {
                 corruption.accept(log.readOnlyReason());
             } else {
                 boolean unused = log.checkpointNow(log.lastTimeMs());
+                OfflineSettings.put(log, ID, UUID.randomUUID().toString());
                 RetentionHold.append(log, options.holdUntilMs);
             }
         } catch (LogFailedException | UncheckedIOException e) {

@@ -106,7 +106,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                 settings.keep(),
                 last(),
                 run == null ? null : progress,
-                failure);
+                failure,
+                shard.broker().catalog().setting(Restore.ID));
     }
 
     private @Nullable BackupSummary last() {

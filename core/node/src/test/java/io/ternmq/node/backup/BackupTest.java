@@ -219,6 +219,26 @@ class BackupTest {
     }
 
     @Test
+    void aRestoredServerAndItsOriginalEachPruneOnlyTheirOwnBackups() throws IOException {
+        BackedUpNode original = open("data", KEEP_ALL);
+        original.put("a", 5);
+        String ofOriginal = original.backUp(store, 1).backup().id();
+
+        try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+            BackupWriter.Result ofRestored = restored.backUp(store, 1);
+            assertThat(ofRestored.pruned()).isEmpty();
+            try (BackedUpNode restoredAgain = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+                assertThat(restoredAgain.backUp(store, 1).pruned()).isEmpty();
+            }
+            assertThat(original.backUp(store, 1).pruned()).containsExactly(ofOriginal);
+            assertThat(restored.backUp(store, 1).pruned())
+                    .containsExactly(ofRestored.backup().id());
+        }
+        assertThat(BackupManifest.ids(store)).hasSize(3);
+        assertThat(problems(store)).isEmpty();
+    }
+
+    @Test
     void retentionAndCheckpointsDuringABackupTakeNothingFromIt() throws IOException {
         BackedUpNode node = open("data", SMALL);
         node.putUntilTrimmed(0);

@@ -23,7 +23,7 @@ public record SettingKey(String namespace, String key) {
     /** Records which topics use the unified key mapping of {@link Partitioner}. */
     public static final String PARTITIONER = "TERN_PARTITIONER";
 
-    /** The last backups, and the retention hold of a restored log. */
+    /** The last backups, and the id and retention hold of a restore. */
     public static final String BACKUP = "TERN_BACKUP";
     /** Server settings that were changed while the server ran. */
     public static final String SERVER = "TERN_SERVER";

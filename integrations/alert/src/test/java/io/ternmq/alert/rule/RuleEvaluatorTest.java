@@ -51,7 +51,7 @@ class RuleEvaluatorTest {
         var last = ageHours == null
                 ? null
                 : new BackupAdmin.BackupSummary("1", "/b", Instant.EPOCH, Instant.EPOCH, 1, 1, 1, false, false);
-        var status = new BackupAdmin.BackupStatus("/b", intervalHours * 3_600, 7, last, null, failure);
+        var status = new BackupAdmin.BackupStatus("/b", intervalHours * 3_600, 7, last, null, failure, null);
         AlertRule rule = rule(AlertMetric.BACKUP_AGE, AlertMetric.BACKUP_AGE.defaultThreshold());
 
         assertThat(ruleEvaluator.evaluate(rule, status, ageHours == null ? 0 : ageHours * 3_600_000))

@@ -1,0 +1,27 @@
+package io.ternmq.shard;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.SettingPut;
+
+/** Writes settings into the log of a shard that is not running. */
+public final class OfflineSettings {
+    private OfflineSettings() {}
+
+    /**
+     * Appends a setting to a log that has no writer and is then closed without a checkpoint. The record reuses the
+     * previous entry's timestamp, so that the time since then still counts as downtime.
+     */
+    public static void put(CommitLog log, SettingKey key, String value) {
+        SettingPut record = new SettingPut(key, value);
+        RecordOutput payload = new RecordOutput();
+        record.encode(payload);
+        log.beginBatch(log.lastTimeMs());
+        log.beginCommand();
+        long unused = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
+        log.endCommand();
+        log.publish(log.write());
+        log.fsync();
+    }
+}
