@@ -2,8 +2,6 @@ package io.ternmq.spring.listener;
 
 import io.ternmq.UnavailableException;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -14,8 +12,6 @@ final class ListenerStartRetries implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerStartRetries.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
-
-    private final Set<TernListenerContainer> pending = ConcurrentHashMap.newKeySet();
 
     /** Its thread exits when idle. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
@@ -29,40 +25,21 @@ final class ListenerStartRetries implements AutoCloseable {
         timer.allowCoreThreadTimeOut(true);
     }
 
+    /** Retries until the listener starts, or until it is stopped. */
     void add(TernListenerContainer container) {
-        pending.add(container);
-        scheduleRetry(container);
-    }
-
-    private void scheduleRetry(TernListenerContainer container) {
         var unused = timer.schedule(() -> start(container), RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void start(TernListenerContainer container) {
-        if (!pending.contains(container)) {
-            return;
-        }
         try {
-            container.start();
+            if (container.retryStart()) {
+                LOG.info("Started the {}", container);
+            }
         } catch (UnavailableException e) {
-            scheduleRetry(container);
-            return;
+            add(container);
         } catch (RuntimeException e) { // rejected by the queue, so retrying is pointless
             LOG.error("Failed to start the {}", container, e);
         }
-        if (!pending.remove(container)) {
-            container.stop(); // the application was stopped in the meantime
-        } else if (container.isRunning()) {
-            LOG.info("Started the {}", container);
-        }
-    }
-
-    void cancel(TernListenerContainer container) {
-        pending.remove(container);
-    }
-
-    void cancelAll() {
-        pending.clear();
     }
 
     @Override

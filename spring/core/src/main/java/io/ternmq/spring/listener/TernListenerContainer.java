@@ -20,6 +20,9 @@ public final class TernListenerContainer {
     private boolean running;
     private boolean paused;
 
+    /** Whether a start has failed and no stop has followed. */
+    private boolean startPending;
+
     TernListenerContainer(ListenerDefinition definition, Supplier<Subscription> starter, Supplier<Admin> admin) {
         this.admin = admin;
         this.topics = definition.topics();
@@ -49,14 +52,28 @@ public final class TernListenerContainer {
      */
     public synchronized void start() {
         if (!running) {
+            startPending = true;
             if (!paused) {
                 subscription = subscribe();
             }
+            startPending = false;
             running = true;
         }
     }
 
-    /** Stops receiving, waits for running calls, releases unhandled messages and leaves the group. Idempotent. */
+    /** Repeats a failed start, unless the listener has been started or stopped since. Returns whether it did. */
+    synchronized boolean retryStart() {
+        if (!startPending) {
+            return false;
+        }
+        start();
+        return true;
+    }
+
+    /**
+     * Stops receiving, waits for running calls, releases unhandled messages and leaves the group. A listener that is
+     * still waiting for its queue to become reachable stays stopped. Idempotent.
+     */
     public void stop() {
         Subscription ended = detach();
         if (ended != null) {
@@ -68,6 +85,7 @@ public final class TernListenerContainer {
         Subscription ended = subscription;
         subscription = null;
         running = false;
+        startPending = false;
         return ended;
     }
 

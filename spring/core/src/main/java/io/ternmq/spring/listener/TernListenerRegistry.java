@@ -134,7 +134,6 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         if (removed == null) {
             return false;
         }
-        startRetries.cancel(removed);
         removed.stop();
         return true;
     }
@@ -247,7 +246,6 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         if (stopped != null) {
             stopped.countDown();
         }
-        startRetries.cancelAll();
         ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "ternmq-listeners-stop"));
         List<CompletableFuture<Void>> stopping = new ArrayList<>();
         for (TernListenerContainer container : listeners()) {

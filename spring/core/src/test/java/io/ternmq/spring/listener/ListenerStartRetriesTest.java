@@ -35,7 +35,7 @@ class ListenerStartRetriesTest {
     }
 
     @Test
-    void aListenerStartsOnceItsQueueIsReachableUnlessItWasRemovedOrItsContextClosed() {
+    void aListenerStartsOnceItsQueueIsReachableUnlessItWasStoppedOrRemovedOrItsContextClosed() {
         AtomicBoolean isReachable = new AtomicBoolean();
         TernListenerContainer ofClosedContext;
         try (var context = new AnnotationConfigApplicationContext(ListenerConfiguration.class)) {
@@ -45,6 +45,8 @@ class ListenerStartRetriesTest {
             TernListenerContainer removed = register(context, "removed", isReachable::get);
             assertThat(context.getBean(TernListenerRegistry.class).remove("removed"))
                     .isTrue();
+            TernListenerContainer stopped = register(context, "stopped", isReachable::get);
+            stopped.stop();
             isReachable.set(true);
 
             // This listener needs two retries, so the first retry of the others is due before it starts.
@@ -55,6 +57,7 @@ class ListenerStartRetriesTest {
 
             await().atMost(PATIENCE).until(() -> receivers.contains("late"));
             assertThat(attempts).hasValue(3);
+            assertThat(stopped.isRunning()).isFalse();
             assertThat(removed.isRunning()).isFalse();
             assertThat(ofClosedContext.isRunning()).isFalse();
         }
