@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseUrl {
 
     private static final String SCHEME = "jdbc:";
+    private static final String POSTGRES = "jdbc:postgresql:";
     private static final String OPTION = "--connect";
 
     /** Set by the launcher script: the directory for JDBC drivers. */
@@ -38,7 +39,8 @@ public final class DatabaseUrl {
     /** @throws UsageException if no driver is installed; the message has the command that fetches one */
     public static void requireDriver(String url) {
         try {
-            var unused = DriverManager.getDriver(url);
+            // PostgreSQL's driver logs a malformed URL with its password, so checking the rest is left to the engine.
+            var unused = DriverManager.getDriver(url.startsWith(POSTGRES) ? POSTGRES + "//host/database" : url);
         } catch (SQLException missing) {
             String kind = url.split(":", 3)[1];
             @Nullable String directory = System.getProperty(DRIVERS_PROPERTY);

@@ -71,6 +71,9 @@ sealed interface DatabaseAddress {
         OfUrl(String url, OpenOptions options) {
             this.url = url;
             this.options = options;
+            if (url.startsWith(PostgresUrl.SCHEME)) {
+                PostgresUrl.check(url);
+            }
             try {
                 Driver unused = DriverManager.getDriver(url);
                 // Do not attach the exception: its message shows the URL, which may contain a password.

@@ -4,8 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ternmq.TernMQ;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,5 +30,40 @@ class DatabaseAddressTest {
         catchThrowable(() -> TernMQ.open(url).close()).printStackTrace(new PrintWriter(trace));
 
         assertThat(trace.toString()).contains("***").doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "jdbc:postgresql://127.0.0.1?password=hunter2",
+                "jdbc:postgresql://127.0.0.1/shop/?password=hunter2",
+                "jdbc:postgresql://ada:hunter2@127.0.0.1/shop",
+                "jdbc:postgresql://127.0.0.1:1;password=hunter2/shop",
+                "jdbc:postgresql://127.0.0.1:99999/shop?password=hunter2",
+                "jdbc:postgresql://127.0.0.1/shop?password=hunter2%"
+            })
+    void aMalformedPostgresUrlIsReportedAndItsPasswordIsNotLogged(String url) {
+        Logger logger = Logger.getLogger("org.postgresql");
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
+        logger.addHandler(handler);
+        Throwable failure = catchThrowable(() -> TernMQ.open(url).close());
+        logger.removeHandler(handler);
+        handler.close();
+
+        assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("hunter2");
+        assertThat(failure)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("jdbc:postgresql://HOST:PORT/DATABASE")
+                .hasMessageNotContaining("hunter2")
+                .hasNoCause();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shop", "//", "///", "//db/", "//a:1,[::1]:2,[::1],b/shop?password=a/b:c@d%25"})
+    void everyFormOfUrlThatPostgresDriverAcceptsIsAccepted(String rest) throws SQLException {
+        String url = PostgresUrl.SCHEME + rest;
+        assertThat(DriverManager.getDriver(url)).isNotNull();
+        PostgresUrl.check(url);
     }
 }
