@@ -7,9 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -111,13 +115,35 @@ record RegistryTls(
 
     private static KeyStore keyStore(Path certificate, Path key, String password)
             throws GeneralSecurityException, IOException {
+        PrivateKey privateKey = privateKey(key);
+        Certificate[] chain = certificates(certificate).toArray(Certificate[]::new);
+        if (!isPair(privateKey, chain[0].getPublicKey())) {
+            throw new IllegalArgumentException(RegistryAccess.TLS_KEY + ": '" + key
+                    + "' is another key (expected: the key of the first certificate in '" + certificate + "')");
+        }
         KeyStore store = emptyStore();
-        store.setKeyEntry(
-                "own",
-                privateKey(key),
-                password.toCharArray(),
-                certificates(certificate).toArray(Certificate[]::new));
+        store.setKeyEntry("own", privateKey, password.toCharArray(), chain);
         return store;
+    }
+
+    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) throws GeneralSecurityException {
+        String algorithm = switch (privateKey.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> privateKey.getAlgorithm();
+        };
+        Signature signer = Signature.getInstance(algorithm);
+        signer.initSign(privateKey);
+        signer.update((byte) 1);
+        byte[] signature = signer.sign();
+        try {
+            Signature verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(publicKey);
+            verifier.update((byte) 1);
+            return verifier.verify(signature);
+        } catch (InvalidKeyException | SignatureException otherAlgorithmOrSize) {
+            return false;
+        }
     }
 
     private static KeyManager[] keyManagers(KeyStore store, String password) throws GeneralSecurityException {

@@ -106,6 +106,21 @@ class RegistryTlsTest {
         assertRejected(RegistryTls.JAVA, certificateFile, file, file + " has no private key");
     }
 
+    @Test
+    void theKeyOfAnotherCertificateIsRejected() throws Exception {
+        for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            if (algorithm.equals("RSA")) {
+                generator.initialize(1_024); // quick to generate
+            }
+            String file = write(
+                    "other.key",
+                    pem("PRIVATE KEY", generator.generateKeyPair().getPrivate().getEncoded()));
+
+            assertRejected(RegistryTls.JAVA, certificateFile, file, "registry.tls-key", file, certificateFile);
+        }
+    }
+
     private static void assertRejected(String authorities, String ownCertificate, String ownKey, String... parts) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RegistryTls.of(authorities, ownCertificate, ownKey))
