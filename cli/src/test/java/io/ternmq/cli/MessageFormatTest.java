@@ -40,6 +40,14 @@ class MessageFormatTest {
                 .endsWith("  0x1b5b6d");
     }
 
+    @Test
+    void aDeliveredRetryShowsItsOriginalTopicButADeadLetterDoesNot() {
+        Map.of("%RETRY%billing", "orders", "%DLQ%billing", "%DLQ%billing").forEach((stored, shown) -> {
+            var message = new MessageDetails(stored, 0, 0, "00", 1, 2, 1, Map.of("RETRY_TOPIC", "orders"), new byte[1]);
+            assertThat(MessageFormat.fields(message.asDelivered())).containsEntry("topic", shown);
+        });
+    }
+
     private static MessageDetails message(byte[] body) {
         Map<String, String> properties = Map.of("UNIQ_KEY", "ID", "TAGS", "paid", "KEYS", "42 43");
         return new MessageDetails("T", 3, 7, "00", 1_000, 2_000, 1, properties, body);

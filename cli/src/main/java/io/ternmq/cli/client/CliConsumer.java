@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CliConsumer implements QueueAccess.Member {
 
-    private static final String RETRY_PREFIX = "%RETRY%";
+    static final String RETRY_PREFIX = "%RETRY%";
     private static final Duration WAIT = Duration.ofSeconds(15);
     private static final long REBALANCE_EVERY_MS = 20_000;
     private static final long COMMIT_EVERY_MS = 5_000;
@@ -255,7 +255,7 @@ public final class CliConsumer implements QueueAccess.Member {
         List<MessageDetails> messages = found.messages();
         progress.pulledTo(found.nextOffset(), messages.size());
         for (int i = 0; i < messages.size(); i++) {
-            MessageDetails message = messages.get(i);
+            MessageDetails message = messages.get(i).asDelivered();
             boolean last = i == messages.size() - 1;
             ready.add(new Delivery(message, progress, last ? found.nextOffset() : message.queueOffset() + 1));
         }

@@ -72,6 +72,15 @@ public record MessageDetails(
                 Bodies.decompress(record.body(), record.sysFlag()));
     }
 
+    /** Returns the message as a consumer sees it: a retry has the topic to which it was first sent. */
+    public MessageDetails asDelivered() {
+        String original = topic.startsWith(CliConsumer.RETRY_PREFIX) ? properties.get(PropertyNames.RETRY_TOPIC) : null;
+        return original == null
+                ? this
+                : new MessageDetails(
+                        original, queueId, queueOffset, offsetId, bornMs, storedMs, reconsumeTimes, properties, body);
+    }
+
     /** Returns the producer-assigned unique key, or the offset id if there is none. */
     public String id() {
         return properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId);
