@@ -6,6 +6,9 @@ import java.util.Map;
 
 /** Gives a process a wrong clock, with the library of Debian's package {@code faketime}; without it, the clock is right. */
 final class FakeClock {
+    private static final String LIBRARY =
+            System.getenv().getOrDefault("FAKETIME_LIBRARY", "/usr/$LIB/faketime/libfaketime.so.1");
+
     private FakeClock() {}
 
     /**
@@ -16,9 +19,13 @@ final class FakeClock {
      */
     static Map<String, String> environment(Duration ahead) {
         return Map.of(
-                "LD_PRELOAD", "/usr/$LIB/faketime/libfaketime.so.1",
-                "FAKETIME", String.format(Locale.ROOT, "%+ds", ahead.toSeconds()),
-                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                "FAKETIME_FORCE_MONOTONIC_FIX", "0"); // else waits with a time-out return at once
+                "LD_PRELOAD",
+                LIBRARY,
+                "FAKETIME",
+                String.format(Locale.ROOT, "%+ds", ahead.toSeconds()),
+                "FAKETIME_DONT_FAKE_MONOTONIC",
+                "1",
+                "FAKETIME_FORCE_MONOTONIC_FIX",
+                "0"); // else waits with a time-out return at once
     }
 }
