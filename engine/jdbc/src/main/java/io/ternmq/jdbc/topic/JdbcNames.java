@@ -48,11 +48,6 @@ public final class JdbcNames {
         check("group", group, DERIVED_CHARS_MAX - RETRY_PREFIX.length());
     }
 
-    /** Returns whether the topic is hidden from topic listings. */
-    static boolean isHidden(String topic) {
-        return NameEscaping.isReserved(topic); // retries, dead letters and replies
-    }
-
     private static void check(String kind, String name, int charsMax) {
         String problem = NameEscaping.problem(kind, name, charsMax);
         if (problem != null) {
