@@ -6,14 +6,18 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.AllocationStrategies;
 import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.Reader;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +26,40 @@ class RemoteConsumeTest extends ConsumeContract {
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
+
+    @Test
+    void aBacklogOfManyResponsesIsReadOnceAndInOrderAlsoAfterASeek() {
+        int count = 20_000;
+        mq.admin().putTopic(topic, 1);
+        List<String> ids = new ArrayList<>();
+        for (int from = 0; from < count; from += 500) {
+            mq.send(IntStream.range(from, from + 500)
+                            .mapToObj(i -> Message.to(topic).body(i + " ".repeat(100)))
+                            .toList())
+                    .forEach(receipt -> ids.add(receipt.id()));
+        }
+
+        try (Reader reader = mq.reader(topic).startAt(StartAt.EARLIEST).open()) {
+            assertReads(reader, 0, count / 2, ids);
+            reader.seek(reader.partitions().get(0), 777);
+            assertReads(reader, 777, count, ids);
+            assertThat(reader.read(1, Duration.ZERO)).isEmpty();
+        }
+    }
+
+    private static void assertReads(Reader reader, int from, int to, List<String> ids) {
+        List<String> read = new ArrayList<>();
+        while (read.size() < to - from) {
+            List<ReceivedMessage> messages =
+                    reader.read(Math.min(500, to - from - read.size()), Duration.ofSeconds(30));
+            assertThat(messages).isNotEmpty();
+            messages.forEach(message -> read.add(message.text().trim() + " " + message.offset() + " " + message.id()));
+        }
+        assertThat(read)
+                .isEqualTo(IntStream.range(from, to)
+                        .mapToObj(i -> i + " " + i + " " + ids.get(i))
+                        .toList());
+    }
 
     @Test
     void membersByLeaseAreToldWhoComesAndGoes() {

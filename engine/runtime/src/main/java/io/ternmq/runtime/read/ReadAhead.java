@@ -96,7 +96,7 @@ final class ReadAhead {
 
     /**
      * Calls the engine through a future, which the JIT compiler does not inline. It would otherwise compile the whole
-     * request path into each method of a read, for most of a second, although most reads send no request.
+     * request path into each method of a read, although most reads send no request.
      */
     private CompletableFuture<ReadResponse> send(ReadRequest request) {
         var start = new CompletableFuture<ReadRequest>();
