@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ranges are only a cheaper way to store leases. A request with an attempt id gets a lease for each message instead. */
 class LeaseRangeTest {
@@ -61,6 +63,17 @@ class LeaseRangeTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"20, 100, 65536", "21, 100, 65536", "1000, 7, 65536", "1000, 100, 1000", "1000, 100, 1"})
+    void aRangeEndsAtTheSameLimitsAsSingleLeases(int inFlightMax, int countMax, int bytesMax) {
+        try (Script ranged = new Script(0, true);
+                Script single = new Script(0, false)) {
+            assertThat(ranged.takeWithin(inFlightMax, countMax, bytesMax))
+                    .hasSizeBetween(1, 11)
+                    .isEqualTo(single.takeWithin(inFlightMax, countMax, bytesMax));
+        }
+    }
+
     /** A seeded sequence of operations on one shard. Each step returns what can be observed. */
     private static final class Script implements AutoCloseable {
         private final FaultyDisk disk = new FaultyDisk(1);
@@ -89,6 +102,15 @@ class LeaseRangeTest {
             Object result = kind < 10 || deliveries.isEmpty() ? sendAndTake(kind) : settle(kind);
             int inFlight = shard.<Integer>ask(outcome -> shard.shard().leases().countInFlight(outcome));
             return List.of(kind, result, inFlight, group.committed(0), group.committed(1));
+        }
+
+        List<Held> takeWithin(int inFlightMax, int countMax, int bytesMax) {
+            shard.shard().leases().setInFlightMax(inFlightMax);
+            for (int i = 0; i < 30; i++) {
+                shard.send("orders", 0, "m", Map.of(PropertyNames.TAGS, i == 2 ? "unwanted" : "wanted"));
+                shard.work();
+            }
+            return group.take(new AcquireLeases.Options(countMax, bytesMax, 1_000, null, inRanges ? null : "id", null));
         }
 
         /** Takes all there is, because the order in which simultaneously expired leases return is not defined. */

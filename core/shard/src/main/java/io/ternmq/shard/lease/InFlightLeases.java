@@ -39,25 +39,33 @@ final class InFlightLeases {
         return singles.remove(messageLease.offset()) != null;
     }
 
-    /** @param offset above all offsets in flight */
-    void add(LeaseRange range, long offset) {
+    /** Adds consecutive messages, which are above all offsets in flight. */
+    void add(LeaseRange range, long firstOffset, int count) {
         if (range.count() == 0) {
             ranges.put(range.baseOffset(), range);
         }
-        range.add(offset);
-        rangedCount++;
+        range.add(firstOffset, count);
+        rangedCount += count;
     }
 
     /** Removes the given messages if they are in a range with this pop time, and returns how many were removed. */
     int removeRanged(long[] offsets, long popTimeMs) {
         int before = rangedCount;
         LeaseRange range = null;
-        for (int i = 0; i < offsets.length && rangedCount > 0; i++) {
+        int i = 0;
+        while (i < offsets.length && rangedCount > 0) {
             if (range == null || !range.contains(offsets[i])) {
                 range = rangeOf(offsets[i]);
             }
+            long first = offsets[i++];
             if (range != null && range.popTimeMs() == popTimeMs) {
-                remove(range, offsets[i]);
+                long end = first + 1;
+                for (long endMax = range.endOfRun(first);
+                        end < endMax && i < offsets.length && offsets[i] == end;
+                        i++) {
+                    end++;
+                }
+                remove(range, first, (int) (end - first));
             }
         }
         return before - rangedCount;
@@ -121,13 +129,13 @@ final class InFlightLeases {
     private MessageLease split(LeaseRange range, long offset) {
         MessageLease messageLease = range.toLease(offset);
         singles.put(offset, messageLease);
-        remove(range, offset);
+        remove(range, offset, 1);
         return messageLease;
     }
 
-    private void remove(LeaseRange range, long offset) {
-        range.remove(offset);
-        rangedCount--;
+    private void remove(LeaseRange range, long firstOffset, int count) {
+        range.remove(firstOffset, count);
+        rangedCount -= count;
         if (range.count() == 0) {
             ranges.remove(range.baseOffset());
         }

@@ -64,16 +64,21 @@ final class InFlightLimit {
          * Returns whether one more message may be in flight; if not, the topic's waiting requests are retried later.
          */
         boolean hasCapacity(TopicLeases topic) {
-            if (groupCount < Math.min(countMax, budgetCountMax) - count) {
+            if (capacity() > 0) {
                 return true;
             }
             blocked.add(topic);
             return false;
         }
 
-        void opened() {
-            groupCount++;
-            count++;
+        /** Returns how many more messages may be in flight. Each raises the group's count and lowers what remains. */
+        long capacity() {
+            return (Math.min(countMax, budgetCountMax) - count - groupCount + 1) / 2;
+        }
+
+        void opened(int openedCount) {
+            groupCount += openedCount;
+            count += openedCount;
         }
 
         void closed(int closedCount) {

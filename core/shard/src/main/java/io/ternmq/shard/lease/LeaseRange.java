@@ -49,14 +49,23 @@ final class LeaseRange implements Deadlines.Timed {
         return offset >= baseOffset && offset - baseOffset < held.size() && held.get((int) (offset - baseOffset));
     }
 
-    void add(long offset) {
-        held.set((int) (offset - baseOffset));
-        count++;
+    /** Returns the first offset from the given one on that is not in the range. */
+    long endOfRun(long offset) {
+        return baseOffset + held.nextClearBit((int) (offset - baseOffset));
     }
 
-    void remove(long offset) {
-        held.clear((int) (offset - baseOffset));
-        if (--count == 0) {
+    void add(long firstOffset, int runCount) {
+        int bit = (int) (firstOffset - baseOffset);
+        held.set(bit, bit + runCount);
+        count += runCount;
+    }
+
+    /** Removes consecutive messages, all of which must be in the range. */
+    void remove(long firstOffset, int runCount) {
+        int bit = (int) (firstOffset - baseOffset);
+        held.clear(bit, bit + runCount);
+        count -= runCount;
+        if (count == 0) {
             queue.topic().deadlines().cancel(timerId);
             timerId = Deadlines.NONE;
         }
@@ -64,11 +73,7 @@ final class LeaseRange implements Deadlines.Timed {
 
     /** Copies the offsets in ascending order, and returns the index after the last. */
     int copyOffsets(long[] into, int index) {
-        int end = index;
-        for (int bit = held.nextSetBit(0); bit >= 0; bit = held.nextSetBit(bit + 1)) {
-            into[end++] = baseOffset + bit;
-        }
-        return end;
+        return LeaseHandle.copyOffsets(held, baseOffset, into, index);
     }
 
     void deliver(long newPopTimeMs, long newDeadlineMs, @Nullable HostAddress newHolder) {

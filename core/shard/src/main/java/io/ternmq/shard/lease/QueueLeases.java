@@ -192,6 +192,11 @@ final class QueueLeases implements LeasedQueue {
         return open.size() < IN_FLIGHT_MAX && topic.inFlight().hasCapacity(topic);
     }
 
+    /** Returns how many more messages may be in flight, provided that the queue {@link #hasCapacity}. */
+    int capacity() {
+        return (int) Math.min(IN_FLIGHT_MAX - open.size(), topic.inFlight().capacity());
+    }
+
     /** Starts tracking a new message; skipped offsets before it count as acknowledged. */
     MessageLease open(long offset) {
         MessageLease messageLease = new MessageLease(this, offset);
@@ -200,11 +205,11 @@ final class QueueLeases implements LeasedQueue {
         return messageLease;
     }
 
-    /** Like {@link #open(long)}, for a message that joins a range. */
-    void open(LeaseRange range, long offset) {
-        open.add(range, offset);
-        topic.inFlight().opened();
-        nextOffset = offset + 1;
+    /** Like {@link #open(long)}, for consecutive messages that join a range. */
+    void open(LeaseRange range, long firstOffset, int count) {
+        open.add(range, firstOffset, count);
+        topic.inFlight().opened(count);
+        nextOffset = firstOffset + count;
     }
 
     /** Returns whether new messages may be leased in ranges. */
@@ -218,7 +223,7 @@ final class QueueLeases implements LeasedQueue {
 
     private void put(MessageLease messageLease) {
         if (open.put(messageLease)) {
-            topic.inFlight().opened();
+            topic.inFlight().opened(1);
         }
     }
 

@@ -82,7 +82,7 @@ final class QueueSelection {
         boolean inRange = batch.allowsRanges() && queue.allowsRanges();
         LeaseRange range = null;
         for (int i = 0; i < entries.count(); i++) {
-            if (entries.isHole(i) || !tagFilter.test(entries.tagHash(i))) {
+            if (!matches(entries, i, tagFilter)) {
                 queue.skipTo(entries.offset(i) + 1);
                 continue;
             }
@@ -91,8 +91,9 @@ final class QueueSelection {
             }
             if (inRange) {
                 range = range == null ? batch.addRange(queue, entries.offset(i)) : range;
-                queue.open(range, entries.offset(i));
-                batch.count(entries.size(i));
+                int count = countRun(batch, tagFilter, entries, i);
+                queue.open(range, entries.offset(i), count);
+                i += count - 1;
                 continue;
             }
             MessageLease messageLease = queue.open(entries.offset(i));
@@ -104,6 +105,20 @@ final class QueueSelection {
             }
         }
         return true;
+    }
+
+    /** Counts a selected entry into the batch, with the matching ones after it that fit. Returns how many they are. */
+    private int countRun(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries, int first) {
+        int endMax = Math.min(entries.count(), first + Math.max(1, queue.capacity()));
+        int end = first;
+        do {
+            batch.count(entries.size(end++));
+        } while (end < endMax && matches(entries, end, tagFilter) && !batch.isFull() && batch.fits(entries.size(end)));
+        return end - first;
+    }
+
+    private static boolean matches(IndexEntries entries, int index, IntPredicate tagFilter) {
+        return !entries.isHole(index) && tagFilter.test(entries.tagHash(index));
     }
 
     // ---------------------------------------------------------------- ordered delivery

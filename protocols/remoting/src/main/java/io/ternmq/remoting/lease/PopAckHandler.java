@@ -80,11 +80,7 @@ public final class PopAckHandler implements RemotingHandler {
 
     private static LeaseHandle leases(BatchAcknowledgeBody.Row row) {
         String topic = PopRetryTopics.realTopic(row.mark(), row.topic(), row.group());
-        long[] offsets = new long[row.offsets().cardinality()];
-        for (int i = 0, bit = -1; i < offsets.length; i++) {
-            bit = row.offsets().nextSetBit(bit + 1);
-            offsets[i] = row.startOffset() + bit;
-        }
+        long[] offsets = LeaseHandle.offsetsOf(row.offsets(), row.startOffset());
         return LeaseHandle.of(row.group(), topic, row.queueId(), row.popTimeMs(), offsets);
     }
 
