@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *    └── when half of the prefetch budget is free
  * </pre>
  * While large receives drain a backlog, two are in flight, so that the server reads one while the client decodes the
- * other.
+ * other. They are not long polls, so a consumer that stops at the end of a backlog need not wait for them.
  */
 final class TopicLeasing implements TopicConsumption {
 
@@ -161,8 +161,9 @@ final class TopicLeasing implements TopicConsumption {
             receiveAtCount = Math.max(0, dueAtCount());
             return;
         }
+        Duration wait = drainsBacklog ? Duration.ZERO : engine.renewable(WAIT);
         CompletableFuture<List<LeasedMessage>> open =
-                member.receive(new GroupMember.LeaseRequest(topic.topic(), count, leaseTime, engine.renewable(WAIT)));
+                member.receive(new GroupMember.LeaseRequest(topic.topic(), count, leaseTime, wait));
         receives.add(open);
         receiveAtCount = Math.max(0, dueAtCount());
         CompletableFuture<List<LeasedMessage>> unused =

@@ -93,6 +93,21 @@ class TopicLeasingTest {
     }
 
     @Test
+    void onlyTheReceiveAfterABacklogIsALongPoll() {
+        member.receiveMax = 1_000;
+        begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+        assertThat(member.open.values())
+                .allMatch(request -> request.waitAtMost().isZero());
+
+        member.give(0);
+        member.give(0);
+
+        assertThat(member.openCount()).isOne();
+        assertThat(member.oldest().getValue().waitAtMost()).isPositive();
+    }
+
+    @Test
     void stoppingDuringABacklogReleasesTheMessagesThatAreOnTheirWay() {
         member.receiveMax = 1_000;
         TopicLeasing leasing = begin(false, threads::add);
