@@ -82,6 +82,21 @@ class PopTest {
         assertThat(answer.get("msgOffsetInfo")).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2048, true, 4", "3072, false, 4", "3072, true, 7"})
+    void aBulkResponseIsLargerOnlyForAClientThatExpectsManyShortRecords(int count, boolean compact, int expected) {
+        for (int i = 0; i < 9; i++) {
+            send(0, "m".repeat(100_000));
+        }
+        Map<String, Object> fields = billing.fields("orders");
+        fields.putAll(Map.of("maxMsgNums", count, "bulk", true, "compact", compact));
+
+        RemotingFrame answer = client.ask(RequestCode.POP_MESSAGE, fields);
+
+        assertThat(answer.body().readableBytes() / 100_000).isEqualTo(expected);
+        assertThat(answer.getLong("restNum")).isEqualTo(9 - expected);
+    }
+
     @Test
     void aRedeliveryIsNeitherShortenedNorTheReferenceOfAShortForm() {
         send(0, "a", "b");

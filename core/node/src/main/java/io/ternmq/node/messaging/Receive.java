@@ -23,6 +23,12 @@ public final class Receive {
     /** Slightly below the size that makes a connection unwritable, so that one response does not delay the next. */
     private static final int BULK_BYTES_MAX = 480 << 10;
 
+    /** This limit and the next are for a client that asks for more than {@link #BULK_COUNT_MAX} short records. */
+    private static final int COMPACT_COUNT_MAX = 4_096;
+
+    /** In stored bytes; a connection's default share of the response memory. */
+    private static final int COMPACT_BYTES_MAX = 768 << 10;
+
     private final Profile profile;
     private final String group;
     private final TopicSubscription subscription;
@@ -61,10 +67,16 @@ public final class Receive {
         return this;
     }
 
-    /** Like {@link #count}, with higher limits than the profile's, for a client that is draining a backlog. */
-    public Receive bulk(int requested) {
-        count = Math.max(1, Math.min(requested, BULK_COUNT_MAX));
-        bytesMax = BULK_BYTES_MAX;
+    /**
+     * Like {@link #count}, with higher limits than the profile's, for a client that is draining a backlog.
+     *
+     * @param isCompact whether records are sent in the short form, whose size is unknown until they are read. Such a
+     *     client asks for more than 2,048 only if so many of its recent messages would make a small response.
+     */
+    public Receive bulk(int requested, boolean isCompact) {
+        boolean areSmall = isCompact && requested > BULK_COUNT_MAX;
+        count = Math.max(1, Math.min(requested, areSmall ? COMPACT_COUNT_MAX : BULK_COUNT_MAX));
+        bytesMax = areSmall ? COMPACT_BYTES_MAX : BULK_BYTES_MAX;
         return this;
     }
 

@@ -12,9 +12,7 @@ import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,20 +32,23 @@ final class AckCall extends Request implements RequestBatcher {
 
     private final AtomicBoolean submitted = new AtomicBoolean();
 
-    private final AtomicReference<PendingAck> joined;
+    /** Replaced when the request finishes, so that it keeps no message on the heap. */
+    private PendingAcks acks = new PendingAcks();
 
-    /** A sentinel that marks the request as full, so that nothing joins it. */
-    private final PendingAck seal;
+    private boolean sealed;
 
-    private @Nullable PendingAck sealed;
-
-    AckCall(PopContext context, ServerConnection serverConnection, PendingAck first, boolean mayBatch) {
+    AckCall(
+            PopContext context,
+            ServerConnection serverConnection,
+            PopHandle handle,
+            long offset,
+            AckListener listener,
+            boolean mayBatch) {
         this.context = context;
         this.serverConnection = serverConnection;
         this.mayBatch = mayBatch;
-        this.firstTopic = first.handle().topic();
-        this.joined = new AtomicReference<>(first);
-        this.seal = new PendingAck(first.handle(), 0, failure -> {}, null, Integer.MAX_VALUE);
+        this.firstTopic = handle.topic();
+        acks.add(handle, offset, listener);
     }
 
     boolean mayBatch() {
@@ -61,36 +62,30 @@ final class AckCall extends Request implements RequestBatcher {
         }
     }
 
+    boolean isFor(ServerConnection target) {
+        return target == serverConnection;
+    }
+
     /** Adds an acknowledgement. Returns false if it needs another request. */
-    boolean join(ServerConnection target, PopHandle handle, long offset, AckListener listener) {
-        if (target != serverConnection) {
+    synchronized boolean join(PopHandle handle, long offset, AckListener listener) {
+        if (sealed || acks.count() == COUNT_MAX) {
             return false;
         }
-        while (true) {
-            PendingAck last = Objects.requireNonNull(joined.get());
-            if (last.count() >= COUNT_MAX) {
-                return false;
-            }
-            if (joined.compareAndSet(last, new PendingAck(handle, offset, listener, last, last.count() + 1))) {
-                return true;
-            }
-        }
+        acks.add(handle, offset, listener);
+        return true;
     }
 
     /** Closes the request to further acknowledgements. */
-    private @Nullable PendingAck seal() {
-        PendingAck last = joined.getAndSet(seal);
-        if (last.count() <= COUNT_MAX) {
-            sealed = last;
-        }
-        return sealed;
+    private synchronized PendingAcks seal() {
+        sealed = true;
+        return acks;
     }
 
-    /** Removes and returns the acknowledgements, so that a finished request keeps no message on the heap. */
-    private @Nullable PendingAck finish() {
-        PendingAck last = seal();
-        sealed = null;
-        return last;
+    /** Removes and returns the acknowledgements. */
+    private synchronized PendingAcks finish() {
+        PendingAcks all = seal();
+        acks = new PendingAcks();
+        return all;
     }
 
     @Override
@@ -135,12 +130,12 @@ final class AckCall extends Request implements RequestBatcher {
 
     @Override
     protected void write(RequestWriter out) {
-        PendingAck acks = Objects.requireNonNull(seal());
-        if (acks.count() > 1) {
-            out.begin(RequestCode.BATCH_ACK_MESSAGE).end(BatchAckBody.encode(context.group(), acks));
+        PendingAcks all = seal();
+        if (all.count() > 1) {
+            out.begin(RequestCode.BATCH_ACK_MESSAGE).end(BatchAckBody.encode(context.group(), all));
             return;
         }
-        ReceiptHandle handle = acks.handle().receiptAt(acks.offset());
+        ReceiptHandle handle = all.handle(0).receiptAt(all.offset(0));
         out.begin(RequestCode.ACK_MESSAGE)
                 .field("consumerGroup", context.group())
                 .field("topic", RetryTopics.realTopic(handle.mark(), firstTopic, context.group()))
@@ -154,20 +149,17 @@ final class AckCall extends Request implements RequestBatcher {
     @Override
     protected void onResponse(@Nullable RemotingFrame response) {
         if (response == null || response.code() == ResponseCode.SUCCESS) {
-            for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
-                ack.listener().onAcknowledged();
+            PendingAcks all = finish();
+            for (int i = 0; i < all.count(); i++) {
+                all.listener(i).onAcknowledged();
             }
-        } else if (sealed == null || sealed.count() == 1) {
+        } else if (seal().count() == 1) {
             fail(toException(description(), response));
         } else {
             // A lease may still be valid even if others in the batch have expired.
-            for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
-                new AckCall(
-                                context,
-                                serverConnection,
-                                new PendingAck(ack.handle(), ack.offset(), ack.listener()),
-                                false)
-                        .submit();
+            PendingAcks all = finish();
+            for (int i = 0; i < all.count(); i++) {
+                new AckCall(context, serverConnection, all.handle(i), all.offset(i), all.listener(i), false).submit();
             }
         }
     }
@@ -180,8 +172,9 @@ final class AckCall extends Request implements RequestBatcher {
 
     @Override
     protected void fail(TernMQException failure) {
-        for (PendingAck ack = finish(); ack != null; ack = ack.previous()) {
-            ack.listener().onAckFailed(failure);
+        PendingAcks all = finish();
+        for (int i = 0; i < all.count(); i++) {
+            all.listener(i).onAckFailed(failure);
         }
     }
 }

@@ -28,6 +28,14 @@ final class AckSender {
     }
 
     void ack(PopHandle handle, long offset, AckListener listener) {
+        AckCall call = handle.ackCall();
+        if (call == null || !BatchAckBody.fits(handle, offset) || !call.join(handle, offset, listener)) {
+            route(handle, offset, listener);
+        }
+    }
+
+    /** Looks up the broker's connection, which changes after a leader election. */
+    private void route(PopHandle handle, long offset, AckListener listener) {
         String broker = handle.receipt().broker();
         ServerConnection serverConnection;
         try {
@@ -38,8 +46,12 @@ final class AckSender {
         }
         boolean mayBatch = BatchAckBody.fits(handle, offset);
         AckCall call = mayBatch ? latest.get(broker) : null;
-        if (call == null || !call.join(serverConnection, handle, offset, listener)) {
-            start(broker, new AckCall(context, serverConnection, new PendingAck(handle, offset, listener), mayBatch));
+        if (call == null || !call.isFor(serverConnection) || !call.join(handle, offset, listener)) {
+            call = new AckCall(context, serverConnection, handle, offset, listener, mayBatch);
+            start(broker, call);
+        }
+        if (mayBatch) {
+            handle.ackCall(call);
         }
     }
 

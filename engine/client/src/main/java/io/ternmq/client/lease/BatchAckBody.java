@@ -43,10 +43,10 @@ final class BatchAckBody {
         return bit >= 0 && bit < BITS_MAX;
     }
 
-    /** @param acks a chain in which all are for one broker and {@link #fits fit} */
-    static byte[] encode(String group, PendingAck acks) {
+    /** @param acks all for one broker, and all {@link #fits fit} */
+    static byte[] encode(String group, PendingAcks acks) {
         Map<PopKey, BitSet> offsets = offsets(acks);
-        return JsonText.of(json -> write(json, acks.handle().receipt().broker(), group, offsets));
+        return JsonText.of(json -> write(json, acks.handle(0).receipt().broker(), group, offsets));
     }
 
     private static void write(JsonGenerator json, String broker, String group, Map<PopKey, BitSet> offsets)
@@ -74,15 +74,15 @@ final class BatchAckBody {
 
     /** Groups offsets by POP response. Acknowledgements of the same response are usually adjacent. */
     @SuppressWarnings("ReferenceEquality") // only a shortcut
-    private static Map<PopKey, BitSet> offsets(PendingAck acks) {
+    private static Map<PopKey, BitSet> offsets(PendingAcks acks) {
         Map<PopKey, BitSet> offsets = new LinkedHashMap<>();
-        PendingAck one = acks;
-        while (one != null) {
-            PopHandle handle = one.handle();
+        int next = 0;
+        while (next < acks.count()) {
+            PopHandle handle = acks.handle(next);
             long startOffset = handle.receipt().startOffset();
             BitSet bits = offsets.computeIfAbsent(PopKey.of(handle), popKey -> new BitSet());
-            for (; one != null && one.handle() == handle; one = one.previous()) {
-                bits.set((int) (one.offset() - startOffset));
+            for (; next < acks.count() && acks.handle(next) == handle; next++) {
+                bits.set((int) (acks.offset(next) - startOffset));
             }
         }
         return offsets;

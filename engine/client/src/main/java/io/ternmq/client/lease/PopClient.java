@@ -30,8 +30,11 @@ import java.util.function.UnaryOperator;
 /** Receives and settles the leases of one member. Thread-safe. */
 public final class PopClient {
 
-    /** The most messages per receive. Servers with a lower limit return fewer. */
-    public static final int RECEIVE_MAX = 2_048;
+    /**
+     * The most messages per receive. Servers with a lower limit return fewer. A consumer may hold three times as many,
+     * which must leave other members some of a partition's 8,192 in-flight messages.
+     */
+    public static final int RECEIVE_MAX = 2_560;
 
     /** The shortest invisible time. */
     private static final Duration INVISIBLE_MIN = Duration.ofMillis(1);

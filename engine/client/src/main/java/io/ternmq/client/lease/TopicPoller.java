@@ -29,6 +29,12 @@ final class TopicPoller {
     /** RocketMQ rejects larger batches. */
     private static final int COUNT_MAX = 32;
 
+    /** Up to this count, a TernMQ server keeps its response small. Above it, the client must. */
+    private static final int BULK_COUNT = 2_048;
+
+    /** Somewhat below the size at which a response delays the next one on its connection. */
+    private static final long RESPONSE_BYTES = 448 << 10;
+
     private static final int ANY_QUEUE = -1;
 
     /**
@@ -44,6 +50,9 @@ final class TopicPoller {
     private final Polls polls = new Polls();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile boolean missing;
+
+    /** The most messages to ask for, judging by the sizes in the last response. */
+    private volatile int fittingCount = BULK_COUNT;
 
     TopicPoller(PopContext context, String topic) {
         this.context = context;
@@ -173,15 +182,22 @@ final class TopicPoller {
     /** Returns the requested batch size, capped unless the server is known to be TernMQ. */
     private int count(ServerConnection serverConnection, LeaseRequest request) {
         boolean isMore = request.countMax() > COUNT_MAX;
-        return isMore && !context.servers().isKnownAsTern(serverConnection) ? COUNT_MAX : request.countMax();
+        return isMore && !context.servers().isKnownAsTern(serverConnection)
+                ? COUNT_MAX
+                : Math.min(request.countMax(), fittingCount);
     }
 
     private List<LeasedMessage> read(
             String what, String broker, ServerConnection serverConnection, RemotingFrame response) {
         missing = response.code() == ResponseCode.TOPIC_NOT_EXIST;
         return switch (response.code()) {
-            case ResponseCode.SUCCESS ->
-                PopResponseDecoder.read(topic, broker, response, context.clock().time());
+            case ResponseCode.SUCCESS -> {
+                int bytes = Math.max(1, response.body().readableBytes());
+                List<LeasedMessage> leases = PopResponseDecoder.read(
+                        topic, broker, response, context.clock().time());
+                fittingCount = (int) Math.max(BULK_COUNT, RESPONSE_BYTES * leases.size() / bytes);
+                yield leases;
+            }
             case ResponseCode.PULL_NOT_FOUND, ResponseCode.POLLING_TIMEOUT -> List.of();
             case ResponseCode.TOPIC_NOT_EXIST -> {
                 context.routes().invalidate(topic);

@@ -165,6 +165,20 @@ class PopClientTest {
     }
 
     @Test
+    void theLargestCountIsRequestedOnlyAfterSmallMessages() {
+        List<Asked> unused = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
+        a.behave(LocalBroker.routes(Map.of("a", a.address()), asked -> message("m".repeat(1_000))));
+        var request = new LeaseRequest("orders", PopClient.RECEIVE_MAX, INVISIBLE, WAIT);
+
+        assertThat(bodies(popClient.receive(request))).hasSize(1);
+        assertThat(bodies(popClient.receive(request))).hasSize(1);
+
+        assertThat(LocalBroker.asked(a, RequestCode.POP_MESSAGE))
+                .extracting(take -> take.fields().get("maxMsgNums"))
+                .endsWith("2560", "2048");
+    }
+
+    @Test
     void whoIsNotTernMqIsNeverAskedForMoreThanItAllows() {
         List<Asked> takes = takesOfHundreds(asked -> Answer.ok("{\"table\":{}}"));
         assertThat(takes).allSatisfy(take -> assertThat(take.fields()).containsEntry("maxMsgNums", "32"));

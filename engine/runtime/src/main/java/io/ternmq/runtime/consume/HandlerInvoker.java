@@ -22,7 +22,7 @@ final class HandlerInvoker {
     private final Converters converters;
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
-    private final ThreadLocal<Boolean> running = ThreadLocal.withInitial(() -> false);
+    private final ThreadLocal<boolean[]> running = ThreadLocal.withInitial(() -> new boolean[1]);
 
     HandlerInvoker(
             String group,
@@ -37,11 +37,12 @@ final class HandlerInvoker {
 
     void handle(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
-        for (StoredMessage each : stored) {
-            messages.add(new EngineReceivedMessage(each, converters));
+        for (int i = 0; i < stored.size(); i++) {
+            messages.add(new EngineReceivedMessage(stored.get(i), converters));
         }
         contextPropagation.begin(messages);
-        running.set(true);
+        boolean[] isRunning = running.get(); // set() would cost more than a fast handler
+        isRunning[0] = true;
         try {
             if (handler instanceof Responder responder) {
                 responder.around(stored.get(0), () -> proceed(0, handler, messages));
@@ -49,14 +50,14 @@ final class HandlerInvoker {
                 proceed(0, handler, messages);
             }
         } finally {
-            running.set(false); // remove() would cost more than a fast handler
+            isRunning[0] = false;
             contextPropagation.end();
         }
     }
 
     /** Returns whether the calling thread is running one of this subscription's handlers. */
     boolean isInHandler() {
-        return running.get();
+        return running.get()[0];
     }
 
     private void proceed(int next, BatchHandler handler, List<ReceivedMessage> messages) throws Exception {

@@ -4,6 +4,7 @@ import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,21 +20,23 @@ public final class ContextPropagation {
 
     private static final String TRACE_STATE = "tracestate";
 
-    // Not static, so that context neither leaks between TernMQ instances nor outlives its instance.
+    // Not static, so that context neither leaks between TernMQ instances nor outlives its instance. The holder is
+    // reused, because setting a thread-local costs more than a fast handler.
     @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<@Nullable List<ReceivedMessage>> handled = new ThreadLocal<>();
+    private final ThreadLocal<AtomicReference<@Nullable List<ReceivedMessage>>> handled =
+            ThreadLocal.withInitial(AtomicReference::new);
 
     /** Sets the messages (at least one) that the current thread is handling. */
     public void begin(List<ReceivedMessage> messages) {
-        handled.set(messages);
+        handled.get().setPlain(messages);
     }
 
     public void end() {
-        handled.set(null); // remove() would cost more than a fast handler
+        handled.get().setPlain(null);
     }
 
     public Message propagate(Message message) {
-        List<ReceivedMessage> parents = handled.get();
+        List<ReceivedMessage> parents = handled.get().getPlain();
         if (parents == null) {
             return message;
         }

@@ -18,6 +18,7 @@ public final class RecordBuffer implements RecordSink {
     private static final double USED_SHARE_MIN = 0.4;
 
     private final ByteBuf bytes;
+    private final int bytesMax;
     private final @Nullable CompactRecords compact;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private int end;
@@ -36,13 +37,20 @@ public final class RecordBuffer implements RecordSink {
 
     /** @param compact shortens the records; null to keep them as they are stored */
     public RecordBuffer(RemotingConnection connection, int bytesExpected, @Nullable CompactRecords compact) {
+        this(connection, bytesExpected, compact, BYTES_MAX);
+    }
+
+    /** @param bytesMax replaces {@link #BYTES_MAX} */
+    public RecordBuffer(
+            RemotingConnection connection, int bytesExpected, @Nullable CompactRecords compact, int bytesMax) {
+        this.bytesMax = bytesMax;
         this.compact = compact;
         this.bytes = connection.allocate(Math.max(INITIAL_BYTES_MIN, Math.min(bytesExpected, BYTES_MAX)));
     }
 
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
-        if (end > 0 && end + length > BYTES_MAX) {
+        if (end > 0 && end + length > bytesMax) {
             return false;
         }
         if (end + length > view.capacity()) {

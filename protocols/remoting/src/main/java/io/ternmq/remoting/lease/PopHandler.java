@@ -63,7 +63,7 @@ public final class PopHandler implements RemotingHandler {
                 && exchange.connection().externalAddress() == null;
         exchange.session()
                 .receive(
-                        isBulk ? pop.bulk(count) : pop,
+                        isBulk ? pop.bulk(count, isCompact) : pop,
                         new PopResponseBuilder(exchange, pop, brokerName, isBulk, isCompact));
     }
 }

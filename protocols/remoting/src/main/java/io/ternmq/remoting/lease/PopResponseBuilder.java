@@ -53,8 +53,10 @@ final class PopResponseBuilder implements ReceiveCollector {
     @Override
     public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
         discard();
-        RecordBuffer buffer =
-                new RecordBuffer(exchange.connection(), bytesExpected, isCompact ? new CompactRecords() : null);
+        // All leased records must fit, because newer messages could overtake those that are released.
+        int bytesMax = Math.max(bytesExpected, RecordBuffer.BYTES_MAX);
+        RecordBuffer buffer = new RecordBuffer(
+                exchange.connection(), bytesExpected, isCompact ? new CompactRecords() : null, bytesMax);
         recordBytes = 0;
         PopOffsetFields fields = new PopOffsetFields(!isBulk);
         records = buffer;
