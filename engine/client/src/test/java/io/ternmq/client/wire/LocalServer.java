@@ -103,8 +103,9 @@ public final class LocalServer implements AutoCloseable {
             Asked request = new Asked(
                     frame.code(), frame.opaque(), frame.isOneway(), fields, ByteBufUtil.getBytes(frame.body()));
             frame.release();
+            Behaviour current = behaviour; // a test that sees the request may change it
             asked.add(request);
-            Answer answer = behaviour.answer(request);
+            Answer answer = current.answer(request);
             if (answer != null) {
                 ChannelFuture unused = send(ctx.channel(), frame.format(), request, answer);
             }

@@ -336,7 +336,7 @@ class ServerConnectionTest {
         await().until(() -> server.asked().size() == 2);
         assertThat(written).hasValue(2);
         server.answer(server.asked().peek(), Answer.ok(Map.of()));
-        await().until(() -> server.asked().size() == 3);
+        await().until(() -> server.asked().size() == 3 && done.get() > 0); // the next batch is written first
         assertThat(written).hasValue(3);
         assertThat(done).hasValue(1);
     }
