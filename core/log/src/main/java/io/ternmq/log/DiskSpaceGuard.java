@@ -29,7 +29,7 @@ final class DiskSpaceGuard {
     private final LogFailureLatch logFailureLatch;
     private final BooleanSupplier reserveIndexSpace;
     private final long reserveBytes;
-    private final long aheadBytesLow;
+    private final long aheadBytes;
     private final EpochClock clock;
     private final LogListener listener;
     private long refreshedMs = Long.MIN_VALUE;
@@ -57,7 +57,7 @@ final class DiskSpaceGuard {
         this.logFailureLatch = logFailureLatch;
         this.reserveIndexSpace = reserveIndexSpace;
         this.reserveBytes = settings.reserveBytes();
-        this.aheadBytesLow = settings.zeroFillAheadBytes() / 2;
+        this.aheadBytes = settings.zeroFillAheadBytes();
         this.clock = clock;
         this.listener = listener;
     }
@@ -75,10 +75,16 @@ final class DiskSpaceGuard {
         return full;
     }
 
-    /** Returns whether the preallocated space is running low and the disk has space for more. */
+    /**
+     * Returns whether a step of preallocation is due and the disk has space for it. Each step delays the writer, so
+     * steps must not pile up and run back to back.
+     */
     boolean needsPreallocation() {
         Segment active = files.active();
-        return !full && active.filledEnd() - active.end() < aheadBytesLow;
+        return !full
+                && active.filledEnd() - active.end() < aheadBytes
+                && (active.filledEnd() < active.begin() + files.segmentBytes()
+                        || files.spare().filledBytes() == 0);
     }
 
     /**

@@ -12,6 +12,8 @@ import java.util.zip.CRC32C;
  */
 final class KeyRunWriter implements AutoCloseable {
     private static final int BUFFER_ENTRY_COUNT = 2048;
+    /** A large run is fsynced in parts, because producers' fsyncs wait while the disk writes it. */
+    private static final int FSYNC_BYTES = 2 * 1024 * 1024;
 
     private final LogDirectory directory;
     private final String unfinishedName;
@@ -19,6 +21,7 @@ final class KeyRunWriter implements AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_ENTRY_COUNT * KeyRunLayout.ENTRY_BYTES);
     private final CRC32C crc = new CRC32C();
     private long writtenBytes = KeyRunLayout.HEADER_BYTES;
+    private long fsyncedBytes;
     private long count;
     private long minTimeMs = Long.MAX_VALUE;
     private long maxTimeMs = Long.MIN_VALUE;
@@ -32,6 +35,10 @@ final class KeyRunWriter implements AutoCloseable {
     void append(long hash, long position, long timeMs) throws IOException {
         if (!buffer.hasRemaining()) {
             flush();
+            if (writtenBytes - fsyncedBytes >= FSYNC_BYTES) {
+                file.fsync();
+                fsyncedBytes = writtenBytes;
+            }
         }
         buffer.putLong(hash).putLong(position).putLong(timeMs);
         count++;

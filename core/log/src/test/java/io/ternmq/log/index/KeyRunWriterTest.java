@@ -1,0 +1,31 @@
+package io.ternmq.log.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.ternmq.log.storage.FaultyDisk;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class KeyRunWriterTest {
+
+    @Test
+    void fsyncsALargeRunInParts() throws IOException {
+        FaultyDisk disk = new FaultyDisk(1);
+        try (KeyRunWriter writer = new KeyRunWriter(disk.root(), "run.tmp")) {
+            disk.failForceAfter(1);
+
+            append(writer, KeyBuffer.ENTRY_COUNT_MAX);
+            append(writer, KeyBuffer.ENTRY_COUNT_MAX);
+            assertThat(disk.hasPendingFailure()).isTrue();
+
+            assertThatIOException().isThrownBy(() -> append(writer, KeyBuffer.ENTRY_COUNT_MAX));
+        }
+    }
+
+    private static void append(KeyRunWriter writer, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            writer.append(writer.count(), writer.count(), 0);
+        }
+    }
+}
