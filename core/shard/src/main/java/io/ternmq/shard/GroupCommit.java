@@ -14,12 +14,15 @@ import org.agrona.concurrent.NanoClock;
  * thread only.
  */
 final class GroupCommit {
-    /** The maximum gap between arrivals is the last fsync's duration divided by this value. */
+    /** The maximum gap between arrivals is an fsync's duration divided by this value. */
     private static final int ARRIVAL_GAP_DIVISOR = 4;
 
     private final NanoClock clock;
     private long startNanos;
     private long lastNanos;
+    /** The shorter of the last two fsyncs, so that one stall is not followed by a wait as long. */
+    private long usualNanos;
+
     private long acknowledgedNanos;
     private long lastArrivalNanos;
     private int arrived;
@@ -36,7 +39,9 @@ final class GroupCommit {
 
     /** Marks the end of the fsync. */
     void end() {
-        lastNanos = clock.nanoTime() - startNanos;
+        long nanos = clock.nanoTime() - startNanos;
+        usualNanos = lastNanos == 0 ? nanos : Math.min(lastNanos, nanos);
+        lastNanos = nanos;
     }
 
     /**
@@ -61,8 +66,8 @@ final class GroupCommit {
             arrived = writers;
             lastArrivalNanos = nowNanos;
         }
-        return nowNanos - lastArrivalNanos < lastNanos / ARRIVAL_GAP_DIVISOR
-                && nowNanos - acknowledgedNanos < lastNanos;
+        return nowNanos - lastArrivalNanos < usualNanos / ARRIVAL_GAP_DIVISOR
+                && nowNanos - acknowledgedNanos < usualNanos;
     }
 
     /** Returns the duration of the last fsync. */

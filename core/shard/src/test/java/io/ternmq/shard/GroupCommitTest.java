@@ -12,8 +12,12 @@ class GroupCommitTest {
     private final GroupCommit groupCommit = new GroupCommit(() -> nanos);
 
     private void forced(int writers) {
+        forced(writers, FORCE_NANOS);
+    }
+
+    private void forced(int writers, long forceNanos) {
         groupCommit.begin();
-        nanos += FORCE_NANOS;
+        nanos += forceNanos;
         groupCommit.end();
         groupCommit.onAcknowledged(writers);
     }
@@ -59,5 +63,17 @@ class GroupCommitTest {
         }
         nanos += FORCE_NANOS / 10;
         assertThat(groupCommit.isWorthWaiting(10)).isFalse();
+    }
+
+    @Test
+    void waitsLongerOnlyAfterTwoSlowFsyncs() {
+        forced(3);
+        forced(3, 100 * FORCE_NANOS);
+        nanos += FORCE_NANOS;
+        assertThat(groupCommit.isWorthWaiting(1)).isFalse();
+
+        forced(3, 100 * FORCE_NANOS);
+        nanos += FORCE_NANOS;
+        assertThat(groupCommit.isWorthWaiting(1)).isTrue();
     }
 }
