@@ -129,7 +129,11 @@ public final class CommitLog implements AutoCloseable {
             backgroundFsync = new BackgroundFsync(fsync);
             scrubber = new Scrubber(files, fsync, corruptionTracker, settings.scrubBytesPerSecond());
             checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, fsync, listener);
-            maintenance = new Maintenance(clock, logFailureLatch, () -> files.writtenPosition() + scrubber.position());
+            maintenance = new Maintenance(
+                    clock,
+                    logFailureLatch,
+                    () -> files.writtenPosition() + scrubber.position(),
+                    () -> diskSpaceGuard.full() || files.hasRetired());
             maintenance.add(new SegmentPreallocator(files, diskSpaceGuard, logFailureLatch, settings));
             maintenance.add(backgroundFsync);
             maintenance.add(checkpointWriter);
@@ -400,6 +404,7 @@ public final class CommitLog implements AutoCloseable {
         }
         entries.markWritten();
         diskSpaceGuard.onWritten();
+        maintenance.wakeIfDormant();
         return true;
     }
 
@@ -828,6 +833,7 @@ public final class CommitLog implements AutoCloseable {
             bounds.start(position);
         }
         files.trim(Math.min(position, retention.replayablePosition()));
+        maintenance.wakeIfDormant();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ternmq.log;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +23,20 @@ final class Maintenance {
 
     /** Pause between rounds while the log is being written or scrubbed. */
     private static final long BUSY_PAUSE_NS = 100_000_000;
-    /** Pause between rounds while idle, to keep an idle server's CPU use low. */
+    /** Pause between rounds while idle. */
     private static final long IDLE_PAUSE_NS = 1_000_000_000;
+    /** Pause between rounds while dormant, which a write ends. It keeps an idle server's CPU use low. */
+    private static final long DORMANT_PAUSE_NS = 5_000_000_000L;
+
+    private static final long DORMANT_AFTER_MS = 2_000;
 
     private final EpochClock clock;
     private final LogFailureLatch logFailureLatch;
     private final LongSupplier activity;
+    private final BooleanSupplier isWaiting;
     private long activitySeen;
+    private long activeMs;
+    private volatile boolean dormant;
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
     private volatile boolean running;
     private volatile @Nullable Thread thread;
@@ -37,11 +45,13 @@ final class Maintenance {
      * Creates the runner.
      *
      * @param activity a counter that changes whenever the log is written or scrubbed
+     * @param isWaiting whether a task polls for something that does not wake the thread, such as free disk space
      */
-    Maintenance(EpochClock clock, LogFailureLatch logFailureLatch, LongSupplier activity) {
+    Maintenance(EpochClock clock, LogFailureLatch logFailureLatch, LongSupplier activity, BooleanSupplier isWaiting) {
         this.clock = clock;
         this.logFailureLatch = logFailureLatch;
         this.activity = activity;
+        this.isWaiting = isWaiting;
     }
 
     void add(Task task) {
@@ -68,11 +78,20 @@ final class Maintenance {
         }
     }
 
-    private long pauseNanos() {
-        long now = activity.getAsLong();
-        boolean idle = now == activitySeen;
-        activitySeen = now;
-        return idle ? IDLE_PAUSE_NS : BUSY_PAUSE_NS;
+    long pauseNanos() {
+        dormant = true; // before the checks, so that a change after them wakes the thread
+        long nowMs = clock.time();
+        long seen = activitySeen;
+        activitySeen = activity.getAsLong();
+        boolean isBusy = activitySeen != seen;
+        if (isBusy) {
+            activeMs = nowMs;
+        }
+        if (nowMs - activeMs >= DORMANT_AFTER_MS && !isWaiting.getAsBoolean()) {
+            return DORMANT_PAUSE_NS;
+        }
+        dormant = false;
+        return isBusy ? BUSY_PAUSE_NS : IDLE_PAUSE_NS;
     }
 
     /** Runs each task once and returns whether any did work. */
@@ -101,6 +120,13 @@ final class Maintenance {
 
     void wake() {
         LockSupport.unpark(thread);
+    }
+
+    /** Call after a change that may give the tasks work. Makes no system call unless the thread is dormant. */
+    void wakeIfDormant() {
+        if (dormant) {
+            wake();
+        }
     }
 
     /** Stops the thread and waits for its current work to finish. */

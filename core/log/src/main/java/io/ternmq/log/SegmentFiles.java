@@ -196,6 +196,12 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
+    boolean hasRetired() {
+        synchronized (retired) {
+            return !retired.isEmpty();
+        }
+    }
+
     /** Returns the oldest retired segment if it has no readers, otherwise null. Maintenance thread only. */
     @Nullable
     Segment firstRetired() {

@@ -101,7 +101,7 @@ public final class HttpServer implements AutoCloseable {
      */
     private static final long CLOSE_S_MAX = 60;
 
-    private static final long BLOCKED_CHECK_MS = 10_000;
+    private static final long BLOCKED_CHECK_MS = 60_000;
     /** Heap used by an idle connection and its pipeline. */
     private static final int CONNECTION_BYTES = 8 * 1024;
 
