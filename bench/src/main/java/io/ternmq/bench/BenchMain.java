@@ -16,6 +16,7 @@ import io.ternmq.bench.engine.AppendBench;
 import io.ternmq.bench.engine.CostBench;
 import io.ternmq.bench.engine.EmbeddedBench;
 import io.ternmq.bench.engine.QueuesBench;
+import io.ternmq.bench.engine.ShardsBench;
 import io.ternmq.bench.http.HttpLoad;
 import io.ternmq.bench.http.HttpResponder;
 import io.ternmq.bench.jdbc.JdbcBench;
@@ -34,7 +35,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, node, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, node, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -80,6 +81,7 @@ public final class BenchMain {
             case "topics" -> new ManyTopics(options, System.out).run();
             case "append" -> new AppendBench(options, System.out).run();
             case "embedded" -> new EmbeddedBench(options, System.out).run();
+            case "shards" -> new ShardsBench(options, System.out).run();
             case "jdbc" -> new JdbcBench(options, System.out).run();
             case "jdbc-soak" -> new JdbcSoak(options, System.out).run();
             case "cost" -> new CostBench(options, System.out).run();

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * </pre>
  */
 public final class KafkaBench {
-    private static final String PACED = "--rate 100000";
     private static final String SENDS = "--steps none";
     private static final String LARGE = SENDS + " --size 1024";
 
@@ -67,6 +66,7 @@ public final class KafkaBench {
         var single = new TernMq(tern, work);
         var cluster = new TernMqCluster(tern, work, 1);
         String nodes = " --address tern://" + cluster.address().replace(';', ',');
+        String paced = "--rate 100000 --warmup " + messages / 4 * 3;
         for (int run = 0; run < runs; run++) {
             measure("kafka", () -> kafka.start(Flush.ASYNC), "", messages);
             measure("tern", () -> single.start(Flush.ASYNC), "", messages);
@@ -76,12 +76,8 @@ public final class KafkaBench {
             measure("tern-fsync-large", () -> single.start(Flush.SYNC), LARGE, messages / 4);
             measure("kafka-three", () -> kafka.start(3), SENDS, messages);
             measure("tern-three", () -> cluster.start(Flush.SYNC), SENDS + nodes, messages);
-            measure("kafka-paced", () -> kafka.start(Flush.ASYNC), PACED + " --warmup " + messages / 4, messages / 4);
-            measure(
-                    "tern-fsync-paced",
-                    () -> single.start(Flush.SYNC),
-                    PACED + " --warmup " + messages / 4,
-                    messages / 4);
+            measure("kafka-paced", () -> kafka.start(Flush.ASYNC), paced, messages);
+            measure("tern-fsync-paced", () -> single.start(Flush.SYNC), paced, messages);
         }
         out.println("| figure | TernMQ | peer | ratio |");
         for (Row row : ROWS) {

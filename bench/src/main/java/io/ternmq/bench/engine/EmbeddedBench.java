@@ -31,7 +31,7 @@ public final class EmbeddedBench {
     private static final int OPENINGS = 11;
 
     /** In-flight permits are released in chunks of this many sends. */
-    private static final int CHUNK = 256;
+    static final int CHUNK = 256;
 
     private final Options options;
     private final PrintStream out;
@@ -98,7 +98,7 @@ public final class EmbeddedBench {
         return 0;
     }
 
-    private static TernMQ open(Path directory, String flush) {
+    static TernMQ open(Path directory, String flush) {
         return TernMQ.at("file:" + directory)
                 .set("flush", flush)
                 .set("partitions", "1")
@@ -106,7 +106,7 @@ public final class EmbeddedBench {
     }
 
     /** Returns the elapsed seconds. */
-    private static double sendAsync(TernMQ mq, Message message, int count) throws InterruptedException {
+    static double sendAsync(TernMQ mq, Message message, int count) throws InterruptedException {
         Semaphore permits = new Semaphore(IN_FLIGHT_MAX / CHUNK);
         AtomicInteger done = new AtomicInteger();
         Stopwatch stopwatch = new Stopwatch();

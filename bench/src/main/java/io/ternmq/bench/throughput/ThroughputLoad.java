@@ -63,7 +63,11 @@ public final class ThroughputLoad {
     public int run() throws InterruptedException, ExecutionException {
         try (ThroughputClient client =
                 isKafka ? new KafkaThroughputClient(address) : new TernThroughputClient(address, inFlightMax)) {
-            JsonLine unused = round(client, warmUpMessages);
+            // The end of the first round invalidates compiled code, and compiling it again would show in the p99.
+            int rounds = rate > 0 ? 2 : 1;
+            for (int i = 0; i < rounds; i++) {
+                JsonLine unused = round(client, warmUpMessages / rounds);
+            }
             out.println(round(client, messages));
         }
         out.flush();

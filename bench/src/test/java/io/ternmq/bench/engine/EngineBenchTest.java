@@ -57,6 +57,14 @@ class EngineBenchTest {
         });
     }
 
+    @Test
+    void comparesTwoShardsWithOne() throws Exception {
+        new ShardsBench(options("--count 1024 --rounds 1"), out).run();
+        assertThat(results())
+                .singleElement()
+                .satisfies(line -> assertThat(line.number("ratio").orElse(0)).isPositive());
+    }
+
     private Options options(String arguments) {
         return new Options(Arrays.asList((arguments + " --work " + work).split(" ", -1)));
     }
