@@ -46,6 +46,9 @@ public final class CommitLog implements AutoCloseable {
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
+    /** The same for a replicated log, where each write is a round trip. Leaves room below a Raft entry's 2 MiB. */
+    private static final int REPLICATED_SPILL_BYTES = 1_600 * 1024;
+
     /** Number of queues checked per call for index blocks that can be freed. */
     private static final int SWEEP_ROWS = 256;
 
@@ -88,6 +91,7 @@ public final class CommitLog implements AutoCloseable {
     private boolean checkpointsTurn;
 
     private boolean isCheckpointRequested;
+    private int spillBytes = SPILL_BYTES;
 
     private final PublishedBounds bounds = new PublishedBounds();
     private final LogState state;
@@ -114,7 +118,8 @@ public final class CommitLog implements AutoCloseable {
             flushedPosition = FlushedPositionFile.open(directory);
             files = new SegmentFiles(directory.child(SEGMENTS), settings.segmentBytes());
             indexes = new Indexes(directory.child(INDEX), bounds, settings.keyRunEntries());
-            entries = new EntryBuilder(settings.commandBytesMax() + settings.entryBytes() + 2 * SPILL_BYTES);
+            entries = new EntryBuilder(
+                    settings.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES);
             logFailureLatch = new LogFailureLatch(listener);
             fsync = new LogFlusher(files, flushedPosition, logFailureLatch);
             diskSpaceGuard = new DiskSpaceGuard(
@@ -385,7 +390,7 @@ public final class CommitLog implements AutoCloseable {
         if (entries.entryBytes() >= settings.entryBytes()) {
             entries.closeEntry();
         }
-        if (entries.closedBytes() >= SPILL_BYTES) {
+        if (entries.closedBytes() >= spillBytes) {
             boolean unused = spill(); // if the disk is full now, the write is retried at the end of the batch
         }
     }
@@ -511,6 +516,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public void setCommitter(EntryCommitter committer) {
         sealed.setCommitter(committer, endPosition());
+        spillBytes = REPLICATED_SPILL_BYTES;
     }
 
     /**

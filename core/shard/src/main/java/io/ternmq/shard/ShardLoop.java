@@ -44,6 +44,8 @@ final class ShardLoop {
     private static final int BATCH_COUNT_MAX = 1_024;
     /** A batch ends with the command that reaches this size. */
     private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
+    /** A replicated batch is one Raft entry, so that its producers send again while the next one is replicated. */
+    private static final long REPLICATED_BATCH_BYTES_MAX = 1_536 * 1024;
 
     /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
     private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -383,9 +385,15 @@ final class ShardLoop {
         return log.readOnlyReason() != null;
     }
 
+    private boolean hasRoom() {
+        return (opened.isReplicated() && batch.hasRecords())
+                ? log.endPosition() - log.committedPosition() < REPLICATED_BATCH_BYTES_MAX
+                : batch.bytes() < BATCH_BYTES_MAX;
+    }
+
     private int pollCommands() {
         int count = 0;
-        while (count < BATCH_COUNT_MAX && batch.bytes() < BATCH_BYTES_MAX) {
+        while (count < BATCH_COUNT_MAX && hasRoom()) {
             Command command = mailbox.poll();
             if (command == null) {
                 break;
@@ -402,7 +410,7 @@ final class ShardLoop {
     /** Keeps polling commands while group commit delays the fsync. */
     private int awaitGroupCommit() {
         int count = 0;
-        while (batch.bytes() < BATCH_BYTES_MAX && groupCommit.isWorthWaiting(writers)) {
+        while (hasRoom() && groupCommit.isWorthWaiting(writers)) {
             int polled = pollCommands();
             if (polled == 0) {
                 pause();

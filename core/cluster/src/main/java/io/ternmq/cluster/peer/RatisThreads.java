@@ -70,6 +70,12 @@ public final class RatisThreads {
         write(log, "cacheEviction", pooled);
         ownThread.close();
         pooled.signal();
+        RatisChecksum.install(member);
+    }
+
+    /** Releases cached Raft entries that are applied and sent. Does not block. */
+    public static void evictCache(RaftLog log) {
+        read(log, "cacheEviction", AwaitToRun.class).signal();
     }
 
     /**
@@ -80,7 +86,7 @@ public final class RatisThreads {
         read(server, "pauseMonitor", JvmPauseMonitor.class).stop();
     }
 
-    private static <T> T read(Object owner, String name, Class<T> type) {
+    static <T> T read(Object owner, String name, Class<T> type) {
         try {
             return type.cast(field(owner, name).get(owner));
         } catch (ReflectiveOperationException e) {
@@ -88,7 +94,7 @@ public final class RatisThreads {
         }
     }
 
-    private static void write(Object owner, String name, Object value) {
+    static void write(Object owner, String name, Object value) {
         try {
             field(owner, name).set(owner, value);
         } catch (ReflectiveOperationException e) {

@@ -49,12 +49,20 @@ public final class LogStateMachine extends BaseStateMachine {
         CompletableFuture<AppliedIndex> installSnapshot();
     }
 
+    /**
+     * Ratis evicts a segment from its cache only when the next segment is full. Under load both would survive each
+     * young collection, and cause a full collection every few seconds.
+     */
+    private static final int EVICT_EVERY_BYTES = 1024 * 1024;
+
     private final Replica replica;
     private final AppliedIndexTracker appliedIndexTracker;
     private final PeerService peers;
     private final ClientId own;
     private final Events events;
     private final RaftLogRetention retention = new RaftLogRetention();
+    private RaftServer.@Nullable Division member;
+    private int bytesSinceEviction;
     private volatile long configuredTerm;
     /** The last snapshot index reported to Ratis; never decreases. */
     private volatile long purgedIndex;
@@ -72,7 +80,8 @@ public final class LogStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
-        RatisThreads.beforeStart(server.getDivision(groupId));
+        member = server.getDivision(groupId);
+        RatisThreads.beforeStart(member);
         getLifeCycle().startAndTransition(this::startAfterSnapshot);
     }
 
@@ -132,7 +141,16 @@ public final class LogStateMachine extends BaseStateMachine {
         }
         retention.add(entry.getIndex(), frame.length);
         boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        evictIfDue(frame.length);
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void evictIfDue(int appliedBytes) {
+        bytesSinceEviction += appliedBytes;
+        if (bytesSinceEviction >= EVICT_EVERY_BYTES && member != null) {
+            bytesSinceEviction = 0;
+            RatisThreads.evictCache(member.getRaftLog());
+        }
     }
 
     /** A leader starts its term with a configuration entry; {@link #notifyLeaderReady} follows immediately. */

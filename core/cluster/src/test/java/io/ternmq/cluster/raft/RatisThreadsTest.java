@@ -8,6 +8,7 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.peer.RatisThreads;
+import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.FreePorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -78,6 +79,17 @@ class RatisThreadsTest {
                         .filteredOn(name -> name.startsWith("shared"))
                         .isNotEmpty()
                         .allMatch(name -> name.matches(OWN_THREADS)));
+
+        close();
+        for (int i = 0; i < recorders.size(); i++) {
+            // Ratis verifies each entry with its own implementation of the checksum.
+            assertThat(new RaftStorageFiles(directory.resolve("n" + i)).entriesAfter(-1))
+                    .extracting(entry -> entry.getStateMachineLogEntry()
+                            .getLogData()
+                            .asReadOnlyByteBuffer()
+                            .getInt())
+                    .containsAll(recorders.get(i).applied);
+        }
     }
 
     @Test
@@ -132,7 +144,11 @@ class RatisThreadsTest {
                         .toList());
         for (int i = 0; i < count; i++) {
             var properties = RatisSettings.server(
-                    directory.resolve("n" + i), addresses.get(i).peerAddress(), electionTimeoutMs, Long.MAX_VALUE, 1);
+                    directory.resolve("n" + i).resolve(RaftStorageFiles.DIRECTORY),
+                    addresses.get(i).peerAddress(),
+                    electionTimeoutMs,
+                    Long.MAX_VALUE,
+                    1);
             var parameters = new Parameters();
             PeerRpc.register(Map.of(), new VoteFsync(() -> {}), parameters);
             var recorder = new Recorder();
