@@ -5,6 +5,7 @@ import io.ternmq.broker.core.Cluster;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Replicas;
+import io.ternmq.protocol.net.EventLoops;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies this node's replicas of the other shards
  * @param first the metadata shard; null if this shard is the metadata shard
  * @param operations cluster administration
- * @param freePorts makes the proxy, which holds the shard's ports while another node leads, release them; called just
- *     before the shard's server binds them
+ * @param sharedPorts see {@link RelayedPorts#serveLocally}; null if the shard's server opens its own ports
  */
 record ClusterView(
         Supplier<Replicas> replicas,
@@ -26,9 +26,7 @@ record ClusterView(
         List<PeerShardReader> copies,
         @Nullable MetadataShardView first,
         Cluster operations,
-
-        Runnable freePorts) {
+        @Nullable Supplier<EventLoops> sharedPorts) {
     /** The view of a standalone server. */
-    static final ClusterView NONE =
-            new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, () -> {});
+    static final ClusterView NONE = new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, null);
 }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One shard of the cluster on this node. Serves clients while this node is the leader, and proxies them to the leader
- * otherwise. The same ports stay open throughout, except briefly during a leader change.
+ * otherwise.
  */
 final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShard.class);
@@ -282,7 +282,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                         NodeShardReplica.ofOthers(number(), shardCount(), all),
                         first,
                         operations,
-                        ports::release));
+                        ports::serveLocally));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());
     }
@@ -367,17 +367,24 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     @Override
     public void resign(boolean isReplaced) {
         ShardServer served = serving;
+        if (served != null && isReplaced) {
+            served.closeClientConnections();
+        }
+        ports.resume();
         if (served != null) {
-            if (isReplaced) {
-                served.closeClientConnections();
-            }
             served.close();
             // Cleared only after close(). Until then the shard may still learn of a new leader, and onLeaderChange
             // needs this field to close the client connections.
             serving = null;
             LOG.info("This node does not lead {}any more", name());
         }
-        ports.resume();
+    }
+
+    @Override
+    public void transferAnnounced() {
+        if (!closing) { // clients of a stopping node are better off at another node
+            ports.transferAnnounced();
+        }
     }
 
     @Override

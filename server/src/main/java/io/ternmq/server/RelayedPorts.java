@@ -4,7 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
+import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -18,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a shard's ports while this node is not the shard's leader, and proxies clients to the leader.
+ * Owns a shard's ports on this node. Clients go to the local server while this node is the leader, and are proxied to
+ * the leader otherwise. The ports keep listening through a leader change, except on a leader that is deposed or stops.
  *
  * <p>During a leader change or election, clients are kept waiting instead of being rejected. The reason is that
  * RocketMQ's official clients give up on a message after two or three refused connections, which takes only
@@ -34,6 +37,9 @@ final class RelayedPorts implements AutoCloseable {
     private static final int HTTP_PORT_INDEX = 4;
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
+    /** Longer than a follower takes to notice that its leader has stopped serving. */
+    private static final long ANNOUNCEMENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private static final long RETRY_MS = 1_000;
 
     private final NodeConfig config;
@@ -50,6 +56,11 @@ final class RelayedPorts implements AutoCloseable {
     private volatile @Nullable ServingNode resolvedLeader;
 
     private volatile long leaderLostNs;
+    /** When the current leader's announcement of a transfer expires. */
+    private volatile long announcementEndNs;
+    /** Whether this node last stepped down in an announced transfer. */
+    private boolean hasTransferred;
+
     private boolean closed;
 
     private enum State {
@@ -57,7 +68,7 @@ final class RelayedPorts implements AutoCloseable {
         STARTING,
         /** Another node is the leader, or there is none. */
         RELAYED,
-        /** This node is the leader: its server has bound the ports or is about to. */
+        /** This node is the leader: its server accepts the clients or is about to. */
         SERVED_HERE
     }
 
@@ -66,6 +77,7 @@ final class RelayedPorts implements AutoCloseable {
         this.runtime = runtime;
         this.nanoClock = runtime.nanoClock();
         this.leaderLostNs = nanoClock.nanoTime();
+        this.announcementEndNs = leaderLostNs;
         List<Integer> ports = new ArrayList<>(config.cluster().ports());
         if (config.settings().get(ServerSetting.HTTP_ENABLED)) {
             int httpCount =
@@ -110,11 +122,22 @@ final class RelayedPorts implements AutoCloseable {
         update();
     }
 
-    /** Resumes proxying after this node has stepped down. */
+    /** Keeps new clients waiting for the next leader, because the current one is about to close its connections. */
+    void transferAnnounced() {
+        announcementEndNs = nanoClock.nanoTime() + ANNOUNCEMENT_NS;
+    }
+
+    private boolean isTransferAnnounced() {
+        return nanoClock.nanoTime() - announcementEndNs < 0;
+    }
+
+    /** Resumes proxying when this node steps down, before its server closes. */
     synchronized void resume() {
-        state = State.RELAYED;
+        hasTransferred = isTransferAnnounced();
         leaderKnown = new CountDownLatch(1);
         leaderLostNs = nanoClock.nanoTime();
+        state = State.RELAYED;
+        leaderProxy.resumeProxying();
         update();
     }
 
@@ -124,7 +147,7 @@ final class RelayedPorts implements AutoCloseable {
             return;
         }
         try {
-            boolean shouldListen = leader != null || (hasSeenLeader() && expectsLeader());
+            boolean shouldListen = leader != null || ((hasSeenLeader() || hasTransferred) && expectsLeader());
             if (shouldListen) {
                 leaderProxy.listen();
             } else {
@@ -138,19 +161,31 @@ final class RelayedPorts implements AutoCloseable {
     /**
      * Returns whether a leader has been known since this node started or last stepped down. Until then, the ports
      * refuse connections: other nodes may still take this node for the leader and proxy clients here, where the
-     * clients would only wait.
+     * clients would only wait. After an announced transfer they do not.
      */
     private boolean hasSeenLeader() {
         return leaderKnown.getCount() == 0;
     }
 
-    /** Releases the ports for the local server, which is about to bind them. */
-    synchronized void release() {
+    /**
+     * Keeps new clients for the local server, which is about to start.
+     *
+     * @return the event loops with which that server binds these ports
+     */
+    synchronized EventLoops serveLocally() {
+        EventLoops loops = leaderProxy.serveLocally();
         state = State.SERVED_HERE;
-        leaderProxy.stopListening();
+        try {
+            if (!closed) {
+                leaderProxy.listen();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return loops;
     }
 
-    /** Signals that the local server has bound the ports. */
+    /** Signals that the local server accepts clients. */
     void servedHere() {
         leaderKnown.countDown();
     }
@@ -163,8 +198,9 @@ final class RelayedPorts implements AutoCloseable {
         }
         leader = node;
         resolvedLeader = node == null ? null : resolve(node);
+        announcementEndNs = nanoClock.nanoTime();
         if (before != null) {
-            leaderProxy.closeProxiedConnections(); // clients reconnect and reach the new leader
+            leaderProxy.closeStaleConnections(); // clients reconnect and reach the new leader
         }
         update();
         if (node != null) {
@@ -203,7 +239,7 @@ final class RelayedPorts implements AutoCloseable {
         if (state == State.SERVED_HERE) {
             return localNode(config.cluster().ports());
         }
-        return state == State.STARTING ? null : resolvedLeader;
+        return state == State.STARTING || isTransferAnnounced() ? null : resolvedLeader;
     }
 
     /**

@@ -33,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,8 +105,9 @@ final class ShardServer implements AutoCloseable {
         this.closers = closers;
         ServerConfig serverConfig = plan.config();
         ServerTls tls = plan.remoting().tls();
-        cluster.freePorts().run();
-        RemotingListeners listeners = RemotingListeners.bind(plan.remoting(), runtime.loops());
+        Supplier<EventLoops> sharedPorts = cluster.sharedPorts();
+        EventLoops loops = sharedPorts == null ? runtime.loops() : sharedPorts.get();
+        RemotingListeners listeners = RemotingListeners.bind(plan.remoting(), loops);
         closers.push(listeners::close);
         var identity = ShardIdentity.of(
                 plan.remoting().clusterName(),
@@ -123,7 +125,8 @@ final class ShardServer implements AutoCloseable {
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);
         initializeMetadata(serverConfig, adminExecutor, admin, cluster);
-        grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
+        EventLoops grpcLoops = plan.grpc().port() == 0 ? runtime.loops() : loops; // only fixed ports are shared
+        grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, grpcLoops) : null;
         if (grpc != null) {
             closers.push(grpc::close);
             tunnels.listen(GrpcGateway.PROTOCOL, grpc::adopt);
@@ -132,7 +135,8 @@ final class ShardServer implements AutoCloseable {
                 ? MqttServer.start(
                         EngineSettings.mqtt(serverConfig, tls),
                         local,
-                        runtime.services().messaging())
+                        runtime.services().messaging(),
+                        sharedPorts == null ? null : loops.serverChannels())
                 : null;
         if (mqtt != null) {
             closers.push(mqtt::close);

@@ -61,7 +61,7 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
                 List.copyOf(others),
                 number() == 0 ? null : all.get(0),
                 new StandaloneCluster(runtime.inspector()),
-                () -> {});
+                null);
         return ShardServer.start(runtime, plan, shard, replies, view);
     }
 

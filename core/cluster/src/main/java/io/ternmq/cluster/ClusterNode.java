@@ -105,7 +105,7 @@ public final class ClusterNode implements AutoCloseable {
         BooleanSupplier isStopped = () -> state.isStopping() || stopped.getAsBoolean();
         var leaderLog = new LeaderLog(clock, settings.shard());
         var logFetcher = new LogFetcher(host, settings.shardDirectory(), appliedIndex, isStopped);
-        this.transfer = new LeadershipTransfer(ratis, replica, membership, leaderLog, settings.identity());
+        this.transfer = new LeadershipTransfer(ratis, replica, host, membership, leaderLog, settings.identity());
         var raft = new RaftLifecycle(local, leaderLog, transfer, clockMonitor::isSkewed, logFetcher, clock, nanoClock);
         this.leaderTracker = new LeaderTracker(local, raft, clock);
         this.loop = new ReplicaLoop(local, raft, transfer, clockMonitor::isSkewed, corruptRanges, clock);

@@ -3,12 +3,14 @@ package io.ternmq.mqtt;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -87,15 +89,20 @@ public final class MqttServer implements AutoCloseable {
     /**
      * Starts the server.
      *
+     * @param sharedListeners creates the listeners of fixed ports that the node keeps open; null if it keeps none
      * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */
-    public static MqttServer start(MqttSettings settings, LocalShard shard, Messaging messaging) {
+    public static MqttServer start(
+            MqttSettings settings,
+            LocalShard shard,
+            Messaging messaging,
+            @Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
         MqttServer server = new MqttServer(settings, shard, messaging);
         try {
             if (PubSub.hasState(shard)) {
                 server.loop.submit(server::connections).syncUninterruptibly();
             }
-            server.listen();
+            server.listen(sharedListeners);
             server.tunnels.listen(Tunnels.MQTT, server::adopt);
             String host = shard.identity().address().replaceFirst("\\d+$", "");
             List<String> addresses =
@@ -136,12 +143,11 @@ public final class MqttServer implements AutoCloseable {
         return current;
     }
 
-    private void listen() {
+    private void listen(@Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
         EventLoops.sleepLonger(group);
         int highBytes = settings.connections().writeHighBytes();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -157,10 +163,15 @@ public final class MqttServer implements AutoCloseable {
                         PacketReader.addTo(channel, connections());
                     }
                 });
+        ChannelFactory<ServerChannel> sockets =
+                Epoll.isAvailable() ? EpollServerSocketChannel::new : NioServerSocketChannel::new;
         for (int port : settings.ports()) {
-            ChannelFuture binding = bind(bootstrap, port);
+            boolean isFixed = port != 0 && !settings.fallsBackToFreePort();
+            ServerBootstrap forPort =
+                    bootstrap.clone().channelFactory(isFixed && sharedListeners != null ? sharedListeners : sockets);
+            ChannelFuture binding = bind(forPort, port);
             if (!binding.isSuccess() && settings.fallsBackToFreePort()) {
-                binding = bind(bootstrap, 0);
+                binding = bind(forPort, 0);
             }
             if (!binding.isSuccess()) {
                 throw new CannotListenException(settings.host(), port, binding.cause());

@@ -198,7 +198,8 @@ final class MqttFixture implements AutoCloseable {
                         limits,
                         topics),
                 led,
-                new Messaging(node));
+                new Messaging(node),
+                null);
     }
 
     private Node node(List<ShardHandle> handles) {

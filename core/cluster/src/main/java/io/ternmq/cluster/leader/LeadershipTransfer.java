@@ -8,6 +8,7 @@ import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.replica.ShardHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ public final class LeadershipTransfer {
 
     private final RatisNode ratis;
     private final Replica replica;
+    private final ShardHost host;
     private final LocalMembership membership;
     private final LeaderLog leaderLog;
     private final @Nullable NodeIdentity identity;
@@ -35,11 +37,13 @@ public final class LeadershipTransfer {
     public LeadershipTransfer(
             RatisNode ratis,
             Replica replica,
+            ShardHost host,
             LocalMembership membership,
             LeaderLog leaderLog,
             @Nullable NodeIdentity identity) {
         this.ratis = ratis;
         this.replica = replica;
+        this.host = host;
         this.membership = membership;
         this.leaderLog = leaderLog;
         this.identity = identity;
@@ -100,7 +104,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Notifies the followers so that they can log the reason; Ratis does not report why the leader changed.
+     * Notifies the followers so that they keep new clients waiting and can log the reason; Ratis does not report why
+     * the leader changed.
      *
      * @return the followers that reject the connection
      */
@@ -118,6 +123,7 @@ public final class LeadershipTransfer {
                 }
             }
         }
+        host.transferAnnounced();
         return down;
     }
 }

@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A TCP proxy that lets any node accept any client: while another node is the leader, each connection is forwarded
  * byte for byte to the corresponding port of the leader. Clients that connect during an election wait for the next
- * leader. Thread-safe, but methods that open or close ports wait for the event loops and must not run on one.
+ * leader. While this node is the leader, the same listening sockets accept connections for the local server.
+ * Thread-safe, but methods that open or close ports wait for the event loops and must not run on one.
  */
 public final class LeaderProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
@@ -53,7 +57,8 @@ public final class LeaderProxy implements AutoCloseable {
     private final List<Channel> listening = new ArrayList<>();
     private boolean isListening;
     private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
-    private final Set<ProxyConnection> proxied = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, SharedPort> shared = new HashMap<>();
+    private final Map<ProxyConnection, ServingNode> proxied = new ConcurrentHashMap<>();
     private final AtomicLong waitingBytes = new AtomicLong();
 
     /**
@@ -84,11 +89,18 @@ public final class LeaderProxy implements AutoCloseable {
         this.ports = ports;
         this.leader = leader;
         this.expectsLeader = expectsLeader;
+        for (int port : ports) {
+            if (port != 0) {
+                shared.put(
+                        port,
+                        new SharedPort(client -> adopt(client, loops.group().next(), ports.indexOf(port))));
+            }
+        }
     }
 
     /**
-     * Binds the ports without listening, to hold them until this proxy or the local server listens. Until then,
-     * connections are rejected.
+     * Binds the ports without listening, to hold them until this proxy listens. Until then, connections are
+     * refused.
      *
      * @throws IOException if a port is in use
      */
@@ -137,15 +149,28 @@ public final class LeaderProxy implements AutoCloseable {
         }
         isListening = true;
         releaseReserved();
-        for (int i = 0; i < ports.size(); i++) {
-            if (ports.get(i) != 0 && ports.indexOf(ports.get(i)) == i) {
-                listen(ports.get(i), i);
-            }
+        for (Map.Entry<Integer, SharedPort> port : shared.entrySet()) {
+            listen(port.getKey(), port.getValue());
         }
     }
 
+    /**
+     * Stops proxying new connections, and keeps them for the local server until {@link #resumeProxying}.
+     *
+     * @return the event loops for that server; their listeners share this proxy's ports, and can bind no others
+     */
+    public EventLoops serveLocally() {
+        shared.values().forEach(port -> port.setLocal(true));
+        return new EventLoops(loops.group(), () -> new LocalListener(shared), loops.allocator());
+    }
+
+    /** Proxies new connections again, and those that the local server has not accepted. */
+    public void resumeProxying() {
+        shared.values().forEach(port -> port.setLocal(false));
+    }
+
     /** Releases the ports. Existing connections stay open, and waiting clients are forwarded to the next leader. */
-    public synchronized void stopListening() {
+    private synchronized void stopListening() {
         releaseReserved();
         if (isListening) {
             isListening = false;
@@ -155,14 +180,22 @@ public final class LeaderProxy implements AutoCloseable {
         }
     }
 
-    private void listen(int port, int portIndex) throws IOException {
+    private void listen(int port, SharedPort sharedPort) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(loops.serverChannels())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(initializer(portIndex))
+                .handler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object client) {
+                        if (!sharedPort.offer((Channel) client)) {
+                            context.fireChannelRead(client);
+                        }
+                    }
+                })
+                .childHandler(initializer(ports.indexOf(port)))
                 .bind(new InetSocketAddress(host, port))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -252,7 +285,7 @@ public final class LeaderProxy implements AutoCloseable {
             return;
         }
         var pair = new ProxyConnection(client, server);
-        proxied.add(pair);
+        proxied.put(pair, node);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
         // Checked only after the connection was registered. A leader change after this check then finds the connection
         // and closes it.
@@ -265,18 +298,23 @@ public final class LeaderProxy implements AutoCloseable {
     }
 
     /** Closes the connections to a former leader, so that clients reconnect. */
-    public void closeProxiedConnections() {
-        proxied.forEach(ProxyConnection::close);
+    public void closeStaleConnections() {
+        proxied.forEach((connection, node) -> {
+            if (!node.equals(leader.get())) {
+                connection.close();
+            }
+        });
     }
 
     /** Releases the ports and closes all connections. In-flight requests get a short grace period. */
     @Override
     public void close() {
         stopListening();
+        resumeProxying();
         var closed = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         closed.addAll(clients);
         var unused = closed.close(client -> client.pipeline().get(WaitingClient.class) != null);
-        proxied.forEach(ProxyConnection::closeAfterResponse);
+        proxied.keySet().forEach(ProxyConnection::closeAfterResponse);
         var drained = new CountDownLatch(1);
         closed.newCloseFuture().addListener(done -> drained.countDown());
         try {

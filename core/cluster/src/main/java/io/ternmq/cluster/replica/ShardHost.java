@@ -32,6 +32,9 @@ public interface ShardHost {
      */
     void resign(boolean isReplaced);
 
+    /** The leader, which may be this node, is about to stop serving and transfer leadership. Any thread. */
+    default void transferAnnounced() {}
+
     /**
      * Reports the remote node that now serves clients. Called on a separate thread; must not block.
      *

@@ -84,6 +84,7 @@ public final class PeerEndpoint {
         responses.put(PeerRpc.DATA, none -> startup.bootstrapData());
         responses.put(PeerRpc.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));
+            local.host().transferAnnounced();
             return "";
         });
         if (!settings.bootstrapNodes().isEmpty()) {

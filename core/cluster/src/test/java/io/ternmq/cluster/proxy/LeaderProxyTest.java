@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
@@ -141,24 +145,76 @@ class LeaderProxyTest {
     }
 
     @Test
-    void thePortsAreFreeForWhoLeadsHereAndItsClientsStay() throws Exception {
-        try (var client = new Socket(HOST, port)) {
-            write(client, "ask");
+    void theLocalServerGetsTheClientsThatCameBeforeItStarted() throws Exception {
+        try (var duringElection = new Socket(HOST, port)) {
+            write(duringElection, "first");
             comeAndGo(); // the client was accepted before
-            leaderProxy.stopListening();
-            try (ServerSocket own = listen(port)) {
-                leader.set(new ServingNode(HOST, List.of(port)));
-                try (Socket server = own.accept()) {
-                    assertThat(read(server, 3)).isEqualTo("ask");
+            EventLoops local = leaderProxy.serveLocally();
+            leader.set(new ServingNode(HOST, List.of(port)));
+            try (var duringStart = new Socket(HOST, port)) {
+                write(duringStart, "second");
+                Channel listener = echo(local, port);
+                assertThat(read(duringElection, 5)).isEqualTo("first");
+                assertThat(read(duringStart, 6)).isEqualTo("second");
+                listener.close().sync();
+            }
+        }
+    }
+
+    @Test
+    void thePortKeepsListeningWhileLocalServersComeAndGo() throws Exception {
+        leader.set(there());
+        for (int term = 0; term < 2; term++) {
+            Channel listener = echo(leaderProxy.serveLocally(), port);
+            try (var served = new Socket(HOST, port)) {
+                write(served, "here");
+                assertThat(read(served, 4)).isEqualTo("here");
+            }
+            listener.close().sync();
+            try (var late = new Socket(HOST, port)) {
+                write(late, "there");
+                leaderProxy.resumeProxying();
+                try (Socket server = serving.accept()) {
+                    assertThat(read(server, 5)).isEqualTo("there");
                 }
             }
-            leader.set(there());
-            leaderProxy.listen();
-            try (var later = new Socket(HOST, port);
-                    Socket server = serving.accept()) {
-                write(later, "more");
-                assertThat(read(server, 4)).isEqualTo("more");
-            }
+        }
+    }
+
+    @Test
+    void aLocalServerBindsOnlyAFreePortOfTheProxy() {
+        EventLoops local = leaderProxy.serveLocally();
+        Channel listener = echo(local, port);
+        assertThatThrownBy(() -> echo(local, port)).hasMessageContaining("Address already in use");
+        assertThatThrownBy(() -> echo(local, serving.getLocalPort())).hasMessageContaining("one of [" + port + "]");
+        listener.close().syncUninterruptibly();
+    }
+
+    private static Channel echo(EventLoops loops, int port) {
+        return loops.listen(
+                HOST,
+                port,
+                WriteBufferWaterMark.DEFAULT,
+                true,
+                client -> client.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object bytes) {
+                        var unused = context.writeAndFlush(bytes);
+                    }
+                }));
+    }
+
+    @Test
+    void onlyConnectionsToAFormerLeaderAreStale() throws IOException {
+        leader.set(there());
+        try (var client = new Socket(HOST, port);
+                Socket server = serving.accept()) {
+            leaderProxy.closeStaleConnections();
+            write(client, "ask");
+            assertThat(read(server, 3)).isEqualTo("ask");
+            leader.set(null);
+            leaderProxy.closeStaleConnections();
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
     }
 
@@ -188,8 +244,7 @@ class LeaderProxyTest {
         clients.start();
         try {
             for (int i = 0; i < 100; i++) {
-                leaderProxy.stopListening();
-                listen(port).close();
+                leaderProxy.reserve();
                 leaderProxy.listen();
             }
         } finally {

@@ -4,6 +4,7 @@ import static io.ternmq.server.cli.DocumentedCluster.address;
 import static io.ternmq.server.cli.DocumentedCluster.documented;
 import static io.ternmq.server.cli.DocumentedCluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Partition;
@@ -16,17 +17,26 @@ import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterFailoverTest {
     private static final String START = "## Start one";
     private static final int KEYS = 24;
+    private static final int GRPC_BELOW = 1;
+    private static final int MQTT_ABOVE = 4;
+    private static final byte[] MQTT_CONNECT = {0x10, 12, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 0};
 
     @TempDir
     private Path directory;
@@ -140,6 +153,70 @@ class ClusterFailoverTest {
                                             .partition(),
                                     partition -> true))
                     .toList();
+        }
+    }
+
+    @Test
+    void noPortRefusesAClientDuringALeadershipTransfer() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            for (int node = 1; node <= 3; node++) {
+                TestNode unused = cluster.start(
+                        documented(START).get(node - 1) + " --set mqtt.port=" + (cluster.port(node) + MQTT_ABOVE));
+            }
+            cluster.check();
+            cluster.transferTo(1);
+
+            // Repeated if necessary, because a busy machine may cause an election, in which ports do refuse.
+            var transfers = new AtomicInteger();
+            patiently()
+                    .untilAsserted(() -> assertThat(refusingPorts(cluster, transfers.incrementAndGet() % 3 + 1))
+                            .isEmpty());
+
+            for (int node = 1; node <= 3; node++) {
+                int port = cluster.port(node);
+                patiently()
+                        .until(() -> !new GrpcRoutes(port - GRPC_BELOW)
+                                .takenBy("orders")
+                                .isEmpty());
+                patiently().until(() -> acceptsMqtt(port + MQTT_ABOVE));
+            }
+        }
+    }
+
+    /** Connects to all nodes again and again, until the successor serves clients. */
+    private Set<Integer> refusingPorts(DocumentedCluster cluster, int successor) throws Exception {
+        var transfer = new FutureTask<>(() -> {
+            cluster.transferTo(successor);
+            cluster.send(successor);
+            return true;
+        });
+        new Thread(transfer).start();
+        Set<Integer> refusing = new HashSet<>();
+        await().atMost(TestNode.TIMEOUT)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    for (int node = 1; node <= 3; node++) {
+                        int broker = cluster.port(node);
+                        for (int port : List.of(broker, broker - GRPC_BELOW, broker + MQTT_ABOVE)) {
+                            try {
+                                new Socket(InetAddress.getLoopbackAddress(), port).close();
+                            } catch (ConnectException refused) {
+                                refusing.add(port);
+                            }
+                        }
+                    }
+                    return transfer.isDone();
+                });
+        assertThat(transfer.get()).isTrue();
+        return refusing;
+    }
+
+    private static boolean acceptsMqtt(int port) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(MQTT_CONNECT);
+            return Arrays.equals(socket.getInputStream().readNBytes(4), new byte[] {0x20, 2, 0, 0});
         }
     }
 
