@@ -127,7 +127,8 @@ public final class ThroughputLoad {
             }
             long dueNs = startNs + TimeUnit.SECONDS.toNanos(i) / rate;
             for (long earlyNs = dueNs - System.nanoTime(); earlyNs > 0; earlyNs = dueNs - System.nanoTime()) {
-                LockSupport.parkNanos(earlyNs);
+                // Shorter sleeps cost a virtual machine more than the sends do. The wait counts as latency.
+                LockSupport.parkNanos(Math.max(earlyNs, TimeUnit.MILLISECONDS.toNanos(1)));
             }
             client.send(topic, body, failed -> {
                 latenciesUs.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - dueNs));
