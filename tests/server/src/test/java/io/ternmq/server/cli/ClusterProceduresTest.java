@@ -111,7 +111,7 @@ class ClusterProceduresTest {
                     assertThat(cluster.output()).contains("1 of 3 nodes respond", "tern cluster rescue");
                 });
                 cluster.stop(1);
-                cluster.follow("Then run it once more with `--yes`");
+                cluster.follow("### Permanent loss of quorum");
                 cluster.check();
             }
             assertThat(cluster.request(1, "GET", "/api/v1/topics/before/messages", "")
