@@ -29,7 +29,7 @@ final class WireScene implements AutoCloseable {
     final MqttFixture server;
     final List<String> warnings = new CopyOnWriteArrayList<>();
     private final List<WireClient> clients = new ArrayList<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.ternmq");
+    private final Logger logger = logger();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -46,6 +46,14 @@ final class WireScene implements AutoCloseable {
         server = new MqttFixture(folder, limits, SessionLimits.DEFAULT);
         appender.start();
         logger.addAppender(appender);
+    }
+
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral")
+    private static Logger logger() {
+        // SLF4J holds this lock while it initializes, and meanwhile gives other threads a substitute logger.
+        synchronized (LoggerFactory.class) {
+            return (Logger) LoggerFactory.getLogger("io.ternmq");
+        }
     }
 
     /** Returns a topic level or client id that no other test uses. */
