@@ -1,15 +1,20 @@
 package io.ternmq.server;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
  * Finds ports for nodes of a cluster, which need several close to each other. They lie below the ephemeral range, where an outgoing
- * connection could take one while its node is stopped.
+ * connection could take one while its node is stopped. The UDP port at the start of a block reserves the block against other test
+ * processes.
  */
 public final class NodePorts {
     private static final int FIRST = 15_000;
@@ -20,6 +25,11 @@ public final class NodePorts {
 
     /** HTTP is three below the broker's port. */
     private static final int BELOW = 3;
+
+    /** More blocks than one process uses at a time, and few enough to leave most for others. */
+    private static final int RESERVED_MAX = 48;
+
+    private static final Queue<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 
     private static final AtomicInteger NEXT =
             new AtomicInteger((int) (ProcessHandle.current().pid() % BLOCKS));
@@ -34,11 +44,23 @@ public final class NodePorts {
                 throw new IOException("no free ports from " + FIRST + " on");
             }
             int first = FIRST + NEXT.getAndIncrement() % BLOCKS * BLOCK_SIZE;
-            if (IntStream.range(first, first + BLOCK_SIZE).allMatch(NodePorts::isFree)) {
+            if (reserve(first) && IntStream.range(first, first + BLOCK_SIZE).allMatch(NodePorts::isFree)) {
                 ports.add(first + BELOW);
             }
         }
         return ports;
+    }
+
+    private static synchronized boolean reserve(int port) {
+        try {
+            RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException reserved) {
+            return false;
+        }
+        if (RESERVATIONS.size() > RESERVED_MAX) {
+            RESERVATIONS.remove().close();
+        }
+        return true;
     }
 
     private static boolean isFree(int port) {
