@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.server.cli.Main;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +38,7 @@ class MqttTest {
 
     @Test
     void aSessionAndRetainedMessagesOutliveAKilledServer() throws Exception {
-        String port = Integer.toString(freePort());
+        String port = Integer.toString(NodePorts.find(1).get(0));
         Process server = server(port);
         run("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "jobs/+", "-E");
         for (int i = 0; i < 3; i++) {
@@ -61,7 +59,7 @@ class MqttTest {
     void sessionsRetainedMessagesAndGroupsSpanAllShards(int shards) throws Exception {
         int base = NodePorts.find(1).get(0);
         var api = new HttpApi(base - 3, "");
-        String port = Integer.toString(freePort());
+        String port = Integer.toString(NodePorts.find(1).get(0));
         List<String> sent =
                 IntStream.range(0, NAMES).mapToObj(i -> "jobs/" + i + " job").toList();
         String count = Integer.toString(NAMES);
@@ -112,7 +110,7 @@ class MqttTest {
 
     @Test
     void delayedMessagesOfAllShardsReachAnMqtt31Client() throws Exception {
-        String port = Integer.toString(freePort());
+        String port = Integer.toString(NodePorts.find(1).get(0));
         try (var unused = sharded(3, NodePorts.find(1).get(0), port)) {
             List<String> subscriber =
                     List.of("mosquitto_sub", "-p", port, "-V", "mqttv31", "-i", "old", "-c", "-q", "2", "-t", "jobs/+");
@@ -144,7 +142,7 @@ class MqttTest {
     @Test
     void aDeletedTopicKeepsWhatIsPublishedAfterwards() throws Exception {
         int base = NodePorts.find(1).get(0);
-        String port = Integer.toString(freePort());
+        String port = Integer.toString(NodePorts.find(1).get(0));
         try (var fixture = sharded(3, base, port)) {
             publishToEachName(port, "old");
             new HttpApi(base - 3, "").text("DELETE", "topics/jobs", "");
@@ -243,11 +241,5 @@ class MqttTest {
                 .start();
         processes.add(process);
         return process;
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -61,7 +60,7 @@ class PrometheusTest {
                             + "  static_configs:\n"
                             + "  - targets: ['127.0.0.1:"
                             + port + "']\n");
-            int own = freePort();
+            int own = NodePorts.find(1).get(0);
             Process prometheus = new ProcessBuilder(List.of(
                             PROMETHEUS.toString(),
                             "--config.file=" + config,
@@ -80,12 +79,6 @@ class PrometheusTest {
                 prometheus.destroy();
                 prometheus.waitFor();
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

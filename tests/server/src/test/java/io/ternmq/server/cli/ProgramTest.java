@@ -11,6 +11,7 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ class ProgramTest {
 
     @Test
     void theServerSaysWhereItListensAndStopsCleanlyWhenTerminated() throws Exception {
-        int port = freePort();
+        int port = NodePorts.find(1).get(0);
         String data = folder.resolve("data").toString();
         Process server = start("server", "--port", Integer.toString(port), "--data", data);
         await().atMost(PATIENCE).until(() -> out().contains("recovery"));
@@ -71,7 +72,7 @@ class ProgramTest {
 
     @Test
     void theServerTellsProgramsWhereItListens() throws Exception {
-        int port = freePort();
+        int port = NodePorts.find(1).get(0);
         String data = folder.resolve("data").toString();
         start("server", "--port", Integer.toString(port), "--data", data, "--json");
         await().atMost(PATIENCE).until(() -> out().endsWith("\n"));
@@ -320,11 +321,5 @@ class ProgramTest {
                 .filter(line -> !line.startsWith("WARNING: "))
                 .map(line -> line + "\n")
                 .reduce("", String::concat);
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +74,6 @@ class GrowthTest {
     static Stream<Dimension> limited() {
         return Stream.of(
                 MqttGrowth.SESSIONS,
-                MqttGrowth.RETAINED,
                 HttpGrowth.SCHEDULES,
                 HttpGrowth.SCHEDULE_BODIES,
                 RemotingGrowth.LOCKS,
@@ -89,6 +89,13 @@ class GrowthTest {
             server.restart();
             assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
         }
+    }
+
+    /** The long form of the MQTT module's {@code PagedRetainedTest}. */
+    @Tag("soak")
+    @Test
+    void retainedMessagesMayExceedTheHeap(@TempDir Path folder) throws Exception {
+        aLimitIsReachedBeforeTheHeapIsFull(MqttGrowth.RETAINED, folder);
     }
 
     static List<Dimension> encrypted() {

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A version without the memory budget accepted state until its heap was full, and then could not start. Such a directory
@@ -19,9 +19,19 @@ class OverfilledDirectoryTest {
     private static final int ROUND = 200;
     private static final String BEFORE = System.getProperty("ternmq.server.before", "");
 
-    @ParameterizedTest(name = "{0} sessions, {1} first levels")
-    @CsvSource({"49000, 200", "200, 50000"})
-    void opensServesWhatItHasAndRejectsMore(int sessionCount, int topicCount, @TempDir Path folder) throws Exception {
+    @Test
+    void aDirectoryWithTooManyTopicsOpens(@TempDir Path folder) throws Exception {
+        assertOpensServesAndRejectsMore(200, 50_000, folder);
+    }
+
+    @Tag("soak")
+    @Test
+    void aDirectoryWithTooManySessionsOpens(@TempDir Path folder) throws Exception {
+        assertOpensServesAndRejectsMore(49_000, 200, folder);
+    }
+
+    private static void assertOpensServesAndRejectsMore(int sessionCount, int topicCount, Path folder)
+            throws Exception {
         String classPath = BEFORE.isEmpty() ? SmallServer.OWN_CLASS_PATH : Path.of(BEFORE, "lib") + "/*";
         try (var server = new SmallServer(folder, "768m", classPath)) {
             MqttSocket devices = server.mqtt("devices", MqttSocket.NONE);
