@@ -22,7 +22,6 @@ import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import io.ternmq.web.SecretKeyFile;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
@@ -41,106 +40,104 @@ final class EngineSettings {
     private EngineSettings() {}
 
     /** @param newLogId the id to use if a new log is created */
-    static ShardSettings shard(ServerConfig serverConfig, long newLogId) {
-        ShardSettings shard = shard(serverConfig);
+    static ShardSettings shard(ServerConfig config, long newLogId) {
+        ShardSettings shard = shard(config);
         LogSettings log = shard.log();
         // No zero-filling: producers wait for the Raft log, never for an fsync of this one.
         return shard.withLog(
                 log.withSizes(log.segmentBytes(), 0, log.entryBytes()).withNewLogId(newLogId));
     }
 
-    static ShardSettings shard(ServerConfig serverConfig) {
-        ShardSettings.Flush flush = switch (serverConfig.get(ServerSetting.FLUSH)) {
+    static ShardSettings shard(ServerConfig config) {
+        ShardSettings.Flush flush = switch (config.get(ServerSetting.FLUSH)) {
             case SYNC -> ShardSettings.Flush.SYNC;
             case ASYNC -> ShardSettings.Flush.ASYNC;
         };
-        ShardSettings shard = ShardSettings.of(log(serverConfig, flush), flush);
-        int openMessagesMax = serverConfig.get(ServerSetting.OPEN_MESSAGES_MAX);
+        ShardSettings shard = ShardSettings.of(log(config, flush), flush);
+        int openMessagesMax = config.get(ServerSetting.OPEN_MESSAGES_MAX);
         return new ShardSettings(
                 shard.log(),
                 flush,
-                serverConfig.get(ServerSetting.FLUSH_INTERVAL).intValue(),
+                config.get(ServerSetting.FLUSH_INTERVAL).intValue(),
                 shard.mailboxCountMax(),
                 shard.mailboxBytesMax(),
-                transactions(serverConfig),
-                serverConfig.get(ServerSetting.QUEUE_LOCK_TIME),
+                transactions(config),
+                config.get(ServerSetting.QUEUE_LOCK_TIME),
                 openMessagesMax == 0 ? shard.openMessagesMax() : openMessagesMax,
-                memory(serverConfig));
+                memory(config));
     }
 
     /** @throws SettingException if the settings contradict each other, or the destination is invalid */
-    static BackupSettings backups(ServerConfig serverConfig) {
+    static BackupSettings backups(ServerConfig config) {
         try {
             return new BackupSettings(
-                    serverConfig.get(ServerSetting.BACKUP_DESTINATION),
-                    serverConfig.get(ServerSetting.BACKUP_INTERVAL),
-                    serverConfig.get(ServerSetting.BACKUP_KEEP),
-                    serverConfig.get(ServerSetting.BACKUP_RATE));
+                    config.get(ServerSetting.BACKUP_DESTINATION),
+                    config.get(ServerSetting.BACKUP_INTERVAL),
+                    config.get(ServerSetting.BACKUP_KEEP),
+                    config.get(ServerSetting.BACKUP_RATE));
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(String.valueOf(invalid.getMessage()));
         }
     }
 
     /** @return a new budget; the shards of a node must share one */
-    static MemoryBudget memory(ServerConfig serverConfig) {
-        long sizeBytes = serverConfig.get(ServerSetting.MEMORY_BUDGET);
+    static MemoryBudget memory(ServerConfig config) {
+        long sizeBytes = config.get(ServerSetting.MEMORY_BUDGET);
         MemoryBudget budget = sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
         return budget.withDirectMemory(PlatformDependent.maxDirectMemory());
     }
 
-    private static TransactionSettings transactions(ServerConfig serverConfig) {
+    private static TransactionSettings transactions(ServerConfig config) {
         return new TransactionSettings(
-                serverConfig.get(ServerSetting.TRANSACTION_TIMEOUT),
-                serverConfig.get(ServerSetting.TRANSACTION_CHECK_INTERVAL),
-                serverConfig.get(ServerSetting.TRANSACTION_CHECK_MAX),
-                serverConfig.get(ServerSetting.TRANSACTION_UNDECIDED_MAX));
+                config.get(ServerSetting.TRANSACTION_TIMEOUT),
+                config.get(ServerSetting.TRANSACTION_CHECK_INTERVAL),
+                config.get(ServerSetting.TRANSACTION_CHECK_MAX),
+                config.get(ServerSetting.TRANSACTION_UNDECIDED_MAX));
     }
 
-    private static LogSettings log(ServerConfig serverConfig, ShardSettings.Flush flush) {
+    private static LogSettings log(ServerConfig config, ShardSettings.Flush flush) {
         LogSettings log = LogSettings.defaults();
-        int segmentBytes = serverConfig.get(ServerSetting.SEGMENT_SIZE).intValue();
-        long retentionBytes = serverConfig.get(ServerSetting.RETENTION_SIZE);
+        int segmentBytes = config.get(ServerSetting.SEGMENT_SIZE).intValue();
+        long retentionBytes = config.get(ServerSetting.RETENTION_SIZE);
         var retentionPolicy = new LogSettings.RetentionPolicy(
-                serverConfig.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+                config.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
         var checkpoint = new LogSettings.CheckpointInterval(
-                serverConfig.get(ServerSetting.CHECKPOINT_SIZE), serverConfig.get(ServerSetting.CHECKPOINT_INTERVAL));
+                config.get(ServerSetting.CHECKPOINT_SIZE), config.get(ServerSetting.CHECKPOINT_INTERVAL));
         // Zero-filling a segment ahead of the write position speeds up fsync. That is worth the extra writes only with
         // synchronous flush, where producers wait for fsync.
         int zeroFillAheadBytes =
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())
-                .withSpace(retentionPolicy, serverConfig.get(ServerSetting.RESERVE_SIZE))
+                .withSpace(retentionPolicy, config.get(ServerSetting.RESERVE_SIZE))
                 .withCheckpoint(checkpoint)
-                .withScrub(serverConfig.get(ServerSetting.SCRUB_RATE).intValue());
+                .withScrub(config.get(ServerSetting.SCRUB_RATE).intValue());
     }
 
     /** @throws SettingException if the host does not resolve */
-    static RemotingSettings remoting(ServerConfig serverConfig) {
-        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
-        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
+    static RemotingSettings remoting(ServerConfig config) {
+
         return RemotingSettings.of(
-                        listen.getHostAddress(),
-                        serverConfig.get(ServerSetting.NAME_SERVER_PORT),
-                        serverConfig.get(ServerSetting.BROKER_PORT))
-                .withAdvertisedHost(advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise)
-                .withNames(serverConfig.get(ServerSetting.CLUSTER_NAME), serverConfig.get(ServerSetting.BROKER_NAME))
-                .withTls(tls(serverConfig))
-                .withLimits(limits(serverConfig));
+                        listenHost(config),
+                        config.get(ServerSetting.NAME_SERVER_PORT),
+                        config.get(ServerSetting.BROKER_PORT))
+                .withAdvertisedHost(advertisedHost(config))
+                .withNames(config.get(ServerSetting.CLUSTER_NAME), config.get(ServerSetting.BROKER_NAME))
+                .withTls(tls(config))
+                .withLimits(limits(config));
     }
 
     /** @throws SettingException if the host does not resolve, or only one of certificate and key is set */
-    static GrpcSettings grpc(ServerConfig serverConfig) {
-        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
-        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
-        GrpcSettings defaults = GrpcSettings.of(listen.getHostAddress(), serverConfig.get(ServerSetting.GRPC_PORT));
+    static GrpcSettings grpc(ServerConfig config) {
+
+        GrpcSettings defaults = GrpcSettings.of(listenHost(config), config.get(ServerSetting.GRPC_PORT));
         return new GrpcSettings(
                 defaults.host(),
                 defaults.port(),
-                advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise,
-                serverConfig.get(ServerSetting.BROKER_NAME),
-                grpcTls(serverConfig),
+                advertisedHost(config),
+                config.get(ServerSetting.BROKER_NAME),
+                grpcTls(config),
                 defaults.limits(),
-                sendRate(serverConfig));
+                sendRate(config));
     }
 
     /**
@@ -148,99 +145,102 @@ final class EngineSettings {
      * @param startedMs when the server started serving, in epoch milliseconds
      */
     static HttpSettings http(
-            ServerConfig serverConfig,
+            ServerConfig config,
             LiveSettings settings,
             ServerTls tls,
             int brokerPort,
             long startedMs,
             boolean mayFallBack) {
-        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
-        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
-        String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
-        Set<String> names = new HashSet<>(List.of(serverConfig
-                .get(ServerSetting.HTTP_HOST_NAMES)
+
+        String advertised = advertisedHost(config);
+        Set<String> names = new HashSet<>(List.of(config.get(ServerSetting.HTTP_HOST_NAMES)
                 .toLowerCase(Locale.ROOT)
                 .split(",")));
         names.add(advertised.toLowerCase(Locale.ROOT));
-        NodeGateways.externalAddress(serverConfig)
+        NodeGateways.externalAddress(config)
                 .ifPresent(address -> names.add(address.host().toLowerCase(Locale.ROOT)));
-        NodeConfig.bootstrapNodes(serverConfig)
-                .forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
-        PortList ports = serverConfig.get(ServerSetting.HTTP_PORTS);
+        NodeConfig.bootstrapNodes(config).forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
+        PortList ports = config.get(ServerSetting.HTTP_PORTS);
         return new HttpSettings(
-                listen.getHostAddress(),
-                NodeGateways.externalAddress(serverConfig).isPresent(),
+                listenHost(config),
+                NodeGateways.externalAddress(config).isPresent(),
                 ports.ports(),
                 mayFallBack && ports.allowsFallback(),
                 names,
-                TrustedProxies.parse(serverConfig.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
+                TrustedProxies.parse(config.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
                 tls,
-                Path.of(serverConfig.get(ServerSetting.DATA_DIR)),
+                Path.of(config.get(ServerSetting.DATA_DIR)),
                 null,
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),
-                        serverConfig.get(ServerSetting.CLUSTER_NAME),
-                        serverConfig.get(ServerSetting.BROKER_NAME),
+                        config.get(ServerSetting.CLUSTER_NAME),
+                        config.get(ServerSetting.BROKER_NAME),
                         brokerPort == 0 ? advertised : advertised + ":" + brokerPort,
                         Instant.ofEpochMilli(startedMs)),
                 settings::views);
     }
 
-    private static MqttConnectionLimits mqttConnections(ServerConfig serverConfig) {
-        return new MqttConnectionLimits(
-                serverConfig.get(ServerSetting.CONNECTIONS_MAX),
-                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_PACKET_SIZE_MAX)),
-                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_HEADER_SIZE_MAX)),
-                serverConfig.get(ServerSetting.MQTT_CLIENT_ID_LENGTH_MAX),
-                serverConfig.get(ServerSetting.MQTT_RECEIVE_MAX),
-                serverConfig.get(ServerSetting.MQTT_IN_FLIGHT_MAX),
-                (int) TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_KEEP_ALIVE_MAX)),
-                serverConfig.get(ServerSetting.STALL_TIMEOUT),
-                serverConfig.get(ServerSetting.MQTT_CONNECT_TIMEOUT),
-                serverConfig.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX),
-                serverConfig.get(ServerSetting.MQTT_OUTBOUND_ALIASES_MAX),
-                serverConfig.get(ServerSetting.MQTT_WILL_GRACE),
-                serverConfig.get(ServerSetting.MQTT_SYS_INTERVAL),
-                serverConfig.get(ServerSetting.MQTT_TOPIC_LEVELS_MAX),
-                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_PROPERTIES_SIZE_MAX)),
-                serverConfig.get(ServerSetting.MQTT_WILLS_SIZE_MAX));
+    private static String listenHost(ServerConfig config) {
+        return ListenAddress.of(config.get(ServerSetting.HOST)).getHostAddress();
     }
 
-    static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls) {
-        PortList configured = serverConfig.get(ServerSetting.MQTT_PORTS);
+    private static String advertisedHost(ServerConfig config) {
+        String advertise = config.get(ServerSetting.ADVERTISE);
+        return advertise.isEmpty()
+                ? ListenAddress.advertised(ListenAddress.of(config.get(ServerSetting.HOST)))
+                : advertise;
+    }
+
+    private static MqttConnectionLimits mqttConnections(ServerConfig config) {
+        return new MqttConnectionLimits(
+                config.get(ServerSetting.CONNECTIONS_MAX),
+                Math.toIntExact(config.get(ServerSetting.MQTT_PACKET_SIZE_MAX)),
+                Math.toIntExact(config.get(ServerSetting.MQTT_HEADER_SIZE_MAX)),
+                config.get(ServerSetting.MQTT_CLIENT_ID_LENGTH_MAX),
+                config.get(ServerSetting.MQTT_RECEIVE_MAX),
+                config.get(ServerSetting.MQTT_IN_FLIGHT_MAX),
+                (int) TimeUnit.MILLISECONDS.toSeconds(config.get(ServerSetting.MQTT_KEEP_ALIVE_MAX)),
+                config.get(ServerSetting.STALL_TIMEOUT),
+                config.get(ServerSetting.MQTT_CONNECT_TIMEOUT),
+                config.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX),
+                config.get(ServerSetting.MQTT_OUTBOUND_ALIASES_MAX),
+                config.get(ServerSetting.MQTT_WILL_GRACE),
+                config.get(ServerSetting.MQTT_SYS_INTERVAL),
+                config.get(ServerSetting.MQTT_TOPIC_LEVELS_MAX),
+                Math.toIntExact(config.get(ServerSetting.MQTT_PROPERTIES_SIZE_MAX)),
+                config.get(ServerSetting.MQTT_WILLS_SIZE_MAX));
+    }
+
+    static MqttSettings mqtt(ServerConfig config, ServerTls tls) {
+        PortList configured = config.get(ServerSetting.MQTT_PORTS);
         boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
-        boolean hasCertificate =
-                !serverConfig.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
+        boolean hasCertificate = !config.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
         SessionLimits limits = SessionLimits.DEFAULT;
         return new MqttSettings(
-                ListenAddress.of(serverConfig.get(ServerSetting.HOST)).getHostAddress(),
-                NodeGateways.isExposed(serverConfig),
+                listenHost(config),
+                NodeGateways.isExposed(config),
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
                 configured.allowsFallback(),
                 tls,
-                mqttConnections(serverConfig),
+                mqttConnections(config),
                 new SessionLimits(
-                        TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
-                        serverConfig.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
-                        serverConfig.get(ServerSetting.MQTT_SUBSCRIPTIONS_MAX),
-                        serverConfig.get(ServerSetting.MQTT_FILTERS_LENGTH_MAX),
-                        serverConfig.get(ServerSetting.MQTT_SESSIONS_MAX),
-                        serverConfig.get(ServerSetting.MQTT_RETAINED_MAX),
+                        TimeUnit.MILLISECONDS.toSeconds(config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
+                        config.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
+                        config.get(ServerSetting.MQTT_SUBSCRIPTIONS_MAX),
+                        config.get(ServerSetting.MQTT_FILTERS_LENGTH_MAX),
+                        config.get(ServerSetting.MQTT_SESSIONS_MAX),
+                        config.get(ServerSetting.MQTT_RETAINED_MAX),
                         limits.memoryBytesMax(),
                         limits.residentBytesMax()),
-                new TopicRules(
-                        serverConfig.get(ServerSetting.MQTT_TOPIC_MAP),
-                        serverConfig.get(ServerSetting.MQTT_TOPICS_MAX)));
+                new TopicRules(config.get(ServerSetting.MQTT_TOPIC_MAP), config.get(ServerSetting.MQTT_TOPICS_MAX)));
     }
 
     /** @throws SettingException if the key file exists but contains no valid key */
-    static SecretKeyFile secretKeys(ServerConfig serverConfig) {
-        String file = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
+    static SecretKeyFile secretKeys(ServerConfig config) {
+        String file = config.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
-                file.isEmpty()
-                        ? DataDirectory.secretKey(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))
-                        : Path.of(file));
+                file.isEmpty() ? DataDirectory.secretKey(Path.of(config.get(ServerSetting.DATA_DIR))) : Path.of(file));
         try {
             byte[] unused = keys.find();
             return keys;
@@ -250,21 +250,20 @@ final class EngineSettings {
     }
 
     /** @throws SettingException if only one of certificate and key is set, or they are unusable */
-    private static ServerTls tls(ServerConfig serverConfig) {
-        return tls(serverConfig, ServerSetting.TLS_CERTIFICATE, ServerSetting.TLS_KEY);
+    private static ServerTls tls(ServerConfig config) {
+        return tls(config, ServerSetting.TLS_CERTIFICATE, ServerSetting.TLS_KEY);
     }
 
-    private static ServerTls grpcTls(ServerConfig serverConfig) {
-        boolean hasOwn = !serverConfig.get(ServerSetting.GRPC_CERTIFICATE).isEmpty()
-                || !serverConfig.get(ServerSetting.GRPC_KEY).isEmpty();
-        return hasOwn ? tls(serverConfig, ServerSetting.GRPC_CERTIFICATE, ServerSetting.GRPC_KEY) : tls(serverConfig);
+    private static ServerTls grpcTls(ServerConfig config) {
+        boolean hasOwn = !config.get(ServerSetting.GRPC_CERTIFICATE).isEmpty()
+                || !config.get(ServerSetting.GRPC_KEY).isEmpty();
+        return hasOwn ? tls(config, ServerSetting.GRPC_CERTIFICATE, ServerSetting.GRPC_KEY) : tls(config);
     }
 
-    private static ServerTls tls(
-            ServerConfig serverConfig, Setting<String> certificateSetting, Setting<String> keySetting) {
-        String certificate = serverConfig.get(certificateSetting);
-        String key = serverConfig.get(keySetting);
-        String authorities = serverConfig.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
+    private static ServerTls tls(ServerConfig config, Setting<String> certificateSetting, Setting<String> keySetting) {
+        String certificate = config.get(certificateSetting);
+        String key = config.get(keySetting);
+        String authorities = config.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
         if (certificate.isEmpty() != key.isEmpty()) {
             Setting<String> missing = certificate.isEmpty() ? certificateSetting : keySetting;
             throw new SettingException(
@@ -281,35 +280,34 @@ final class EngineSettings {
                         Path.of(key),
                         authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities))));
         try {
-            return new ServerTls(files, serverConfig.get(ServerSetting.TLS_REQUIRED));
+            return new ServerTls(files, config.get(ServerSetting.TLS_REQUIRED));
         } catch (IllegalArgumentException e) {
             throw new SettingException(certificateSetting.key() + ", " + keySetting.key() + ": " + e.getMessage());
         }
     }
 
-    static CreationRules creation(ServerConfig serverConfig) {
-        return new CreationRules(
-                serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
+    static CreationRules creation(ServerConfig config) {
+        return new CreationRules(config.get(ServerSetting.CREATE_TOPICS), config.get(ServerSetting.CREATE_GROUPS));
     }
 
-    static RemotingLimits limits(ServerConfig serverConfig) {
+    static RemotingLimits limits(ServerConfig config) {
         RemotingLimits defaults = RemotingLimits.DEFAULT;
         return new RemotingLimits(
                 defaults.wire(),
-                serverConfig.get(ServerSetting.CONNECTIONS_MAX),
-                serverConfig.get(ServerSetting.REQUESTS_MAX),
-                serverConfig.get(ServerSetting.WAITING_PULLS_MAX),
-                serverConfig.get(ServerSetting.IN_FLIGHT_SIZE),
-                serverConfig.get(ServerSetting.UNPARSED_SIZE),
+                config.get(ServerSetting.CONNECTIONS_MAX),
+                config.get(ServerSetting.REQUESTS_MAX),
+                config.get(ServerSetting.WAITING_PULLS_MAX),
+                config.get(ServerSetting.IN_FLIGHT_SIZE),
+                config.get(ServerSetting.UNPARSED_SIZE),
                 defaults.outboundBytesMax(),
                 defaults.writeHighBytes(),
                 defaults.writeLowBytes(),
-                serverConfig.get(ServerSetting.STALL_TIMEOUT),
-                serverConfig.get(ServerSetting.IDLE_TIMEOUT),
-                sendRate(serverConfig));
+                config.get(ServerSetting.STALL_TIMEOUT),
+                config.get(ServerSetting.IDLE_TIMEOUT),
+                sendRate(config));
     }
 
-    static Rate sendRate(ServerConfig serverConfig) {
-        return new Rate(serverConfig.get(ServerSetting.SEND_RATE), serverConfig.get(ServerSetting.SEND_BYTE_RATE));
+    static Rate sendRate(ServerConfig config) {
+        return new Rate(config.get(ServerSetting.SEND_RATE), config.get(ServerSetting.SEND_BYTE_RATE));
     }
 }

@@ -21,13 +21,12 @@ final class SettingsByShard {
     private SettingsByShard() {}
 
     /** @throws SettingException if the shards' ports would exceed the port range */
-    static void check(ServerConfig serverConfig, int count) {
-        int last = serverConfig.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
+    static void check(ServerConfig config, int count) {
+        int last = config.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
         if (last > PORT_MAX) {
-            throw new SettingException(
-                    ServerSetting.BROKER_PORT.key() + ": " + serverConfig.get(ServerSetting.BROKER_PORT)
-                            + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
-                            + " ports apart)");
+            throw new SettingException(ServerSetting.BROKER_PORT.key() + ": " + config.get(ServerSetting.BROKER_PORT)
+                    + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
+                    + " ports apart)");
         }
     }
 
@@ -35,8 +34,8 @@ final class SettingsByShard {
      * @throws SettingException if the data directory contains more than {@code count} shards; the messages in the
      *     extra shards would be inaccessible
      */
-    static void checkDirectory(ServerConfig serverConfig, int count) {
-        Path next = DataDirectory.ofShard(Path.of(serverConfig.get(ServerSetting.DATA_DIR)), count);
+    static void checkDirectory(ServerConfig config, int count) {
+        Path next = DataDirectory.ofShard(Path.of(config.get(ServerSetting.DATA_DIR)), count);
         if (Files.exists(next)) {
             throw new SettingException(ServerSetting.CLUSTER_SHARDS.key() + ": " + count
                     + " (expected: more, since the data directory contains " + next + ")");
@@ -50,16 +49,16 @@ final class SettingsByShard {
      * @throws SettingException if there are several shards and the broker or gRPC port is not fixed, or if the data
      *     directory has a different number of shards than configured
      */
-    static List<ServerConfig> standalone(ServerConfig serverConfig) throws IOException {
-        int count = serverConfig.get(ServerSetting.SHARDS);
+    static List<ServerConfig> standalone(ServerConfig config) throws IOException {
+        int count = config.get(ServerSetting.SHARDS);
         if (count > 1) {
-            check(serverConfig, count);
-            requireFixed(serverConfig, ServerSetting.BROKER_PORT);
-            if (serverConfig.get(ServerSetting.GRPC_ENABLED)) {
-                requireFixed(serverConfig, ServerSetting.GRPC_PORT);
+            check(config, count);
+            requireFixed(config, ServerSetting.BROKER_PORT);
+            if (config.get(ServerSetting.GRPC_ENABLED)) {
+                requireFixed(config, ServerSetting.GRPC_PORT);
             }
         }
-        Path data = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
+        Path data = Path.of(config.get(ServerSetting.DATA_DIR));
         int stored = DataDirectory.shards(data).size();
         if (stored > count || (stored < count && Files.exists(DataDirectory.shard(data)))) {
             throw new SettingException(ServerSetting.SHARDS.key() + ": " + count + " (expected: " + stored
@@ -69,29 +68,28 @@ final class SettingsByShard {
             OwnerOnly.createDirectories(DataDirectory.ofShard(data, number));
         }
         return IntStream.range(0, count)
-                .mapToObj(number -> number == 0 ? serverConfig : of(serverConfig, number))
+                .mapToObj(number -> number == 0 ? config : of(config, number))
                 .toList();
     }
 
-    private static void requireFixed(ServerConfig serverConfig, Setting<Integer> port) {
-        if (serverConfig.get(port) == 0) {
+    private static void requireFixed(ServerConfig config, Setting<Integer> port) {
+        if (config.get(port) == 0) {
             throw new SettingException(port.key() + ": '0' (expected: a fixed port with several shards)");
         }
     }
 
     /** Derives the settings of shard {@code number} from those of shard 0. */
-    static ServerConfig of(ServerConfig serverConfig, int number) {
+    static ServerConfig of(ServerConfig config, int number) {
         int portOffset = number * PORTS_APART;
-        Path node = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
-        PortList http = serverConfig.get(ServerSetting.HTTP_PORTS);
-        String keyFile = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
-        return serverConfig
-                .with(
+        Path node = Path.of(config.get(ServerSetting.DATA_DIR));
+        PortList http = config.get(ServerSetting.HTTP_PORTS);
+        String keyFile = config.get(ServerSetting.ACCESS_KEY_FILE);
+        return config.with(
                         ServerSetting.DATA_DIR,
                         DataDirectory.ofShard(node, number).toString())
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
-                .with(ServerSetting.BROKER_PORT, serverConfig.get(ServerSetting.BROKER_PORT) + portOffset)
-                .with(ServerSetting.GRPC_PORT, shiftPort(serverConfig.get(ServerSetting.GRPC_PORT), portOffset))
+                .with(ServerSetting.BROKER_PORT, config.get(ServerSetting.BROKER_PORT) + portOffset)
+                .with(ServerSetting.GRPC_PORT, shiftPort(config.get(ServerSetting.GRPC_PORT), portOffset))
                 .with(
                         ServerSetting.HTTP_PORTS,
                         new PortList(
@@ -101,7 +99,7 @@ final class SettingsByShard {
                                 http.allowsFallback()))
                 // Only shard 0 serves MQTT, because an MQTT client connects to a single server address.
                 .with(ServerSetting.MQTT_ENABLED, false)
-                .with(ServerSetting.BROKER_NAME, brokerName(serverConfig.get(ServerSetting.BROKER_NAME), number))
+                .with(ServerSetting.BROKER_NAME, brokerName(config.get(ServerSetting.BROKER_NAME), number))
                 .with(
                         ServerSetting.ACCESS_KEY_FILE,
                         keyFile.isEmpty() ? DataDirectory.secretKey(node).toString() : keyFile)
@@ -110,8 +108,8 @@ final class SettingsByShard {
                         // Only the metadata shard (shard 0) creates topics; the other shards copy the topic
                         // definitions from it.
                         false)
-                .with(ServerSetting.CLUSTER_NODES, shiftPort(serverConfig.get(ServerSetting.CLUSTER_NODES), portOffset))
-                .with(ServerSetting.CLUSTER_JOIN, shiftPort(serverConfig.get(ServerSetting.CLUSTER_JOIN), portOffset));
+                .with(ServerSetting.CLUSTER_NODES, shiftPort(config.get(ServerSetting.CLUSTER_NODES), portOffset))
+                .with(ServerSetting.CLUSTER_JOIN, shiftPort(config.get(ServerSetting.CLUSTER_JOIN), portOffset));
     }
 
     static String brokerName(String baseName, int number) {

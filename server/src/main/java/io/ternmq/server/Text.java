@@ -22,7 +22,15 @@ record Text(Predicate<String> check, String expectation) implements ValueType<St
         return new Text(text -> consistsOf(text, HOST_LENGTH_MAX, ".-:%_"), "a host name or an IP address");
     }
 
-    /** Returns a copy that also accepts the empty string. */
+    static Text matching(String regex, String expectation) {
+        return new Text(text -> text.matches(regex), expectation);
+    }
+
+    static Text addresses() {
+        return matching("[^,\\s]+:\\d{1,5}(,[^,\\s]+:\\d{1,5})*", "comma-separated HOST:PORT")
+                .orEmpty();
+    }
+
     Text orEmpty() {
         return new Text(text -> text.isEmpty() || check.test(text), expectation + ", or empty");
     }

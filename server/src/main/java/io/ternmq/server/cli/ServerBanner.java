@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 final class ServerBanner {
 
     private final TernServer server;
-    private final ServerConfig serverConfig;
+    private final ServerConfig config;
     private final RecoveryReport recovery;
 
     ServerBanner(TernServer server) {
         this.server = server;
-        this.serverConfig = server.settings();
+        this.config = server.settings();
         this.recovery = server.recoveryReport();
     }
 
@@ -77,12 +77,12 @@ final class ServerBanner {
         String addresses = server.httpPorts().stream()
                 .map(port -> "http://" + at(port) + "/")
                 .collect(Collectors.joining(", "));
-        return addresses + fallbackNotice(serverConfig.get(ServerSetting.HTTP_PORTS), server.httpPorts());
+        return addresses + fallbackNotice(config.get(ServerSetting.HTTP_PORTS), server.httpPorts());
     }
 
     private String mqttAddresses() {
         String addresses = server.mqttPorts().stream().map(this::at).collect(Collectors.joining(", "));
-        return addresses + fallbackNotice(serverConfig.get(ServerSetting.MQTT_PORTS), server.mqttPorts());
+        return addresses + fallbackNotice(config.get(ServerSetting.MQTT_PORTS), server.mqttPorts());
     }
 
     /**
@@ -99,17 +99,15 @@ final class ServerBanner {
     }
 
     private String at(int port) {
-        return serverConfig.get(ServerSetting.HOST) + ":" + port;
+        return config.get(ServerSetting.HOST) + ":" + port;
     }
 
     private Path dataDirectory() {
-        return Path.of(serverConfig.get(ServerSetting.DATA_DIR))
-                .toAbsolutePath()
-                .normalize();
+        return Path.of(config.get(ServerSetting.DATA_DIR)).toAbsolutePath().normalize();
     }
 
     private String flushMode() {
-        return serverConfig.get(ServerSetting.FLUSH).name().toLowerCase(Locale.ROOT);
+        return config.get(ServerSetting.FLUSH).name().toLowerCase(Locale.ROOT);
     }
 
     private Map<String, Object> recoveryFields() {
