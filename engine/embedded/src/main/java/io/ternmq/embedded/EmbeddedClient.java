@@ -63,12 +63,13 @@ final class EmbeddedClient implements Client {
     /**
      * Blocks briefly while the shard is overloaded, unless called on an engine thread.
      *
-     * @throws ClosedException if the engine is closed
+     * @throws ClosedException if the engine is closed, unless called on an engine thread: a request's later steps run
+     *     there, and must get to its response
      */
     @Override
     public boolean submit(Command command) {
         boolean accepted = access.submit(command);
-        if (!accepted && access.isClosed()) {
+        if (!accepted && access.isClosed() && !access.mustNotWait()) {
             throw new ClosedException("the queue is closed");
         }
         return accepted;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.log.LogSettings;
@@ -37,6 +38,7 @@ class EmbeddedShardAccessTest {
     private final MemoryDirectory directory = MemoryDirectory.of(256 << 20);
     private final Shard shard = shard(directory, time, callbacks);
     private final EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
+    private CommandFuture<Boolean> last;
 
     private static Shard shard(MemoryDirectory directory, EmbeddedTime time, CallbackThread callbacks) {
         LogSettings log = LogSettings.defaults().withSizes(1 << 20, 0, 1 << 16);
@@ -58,7 +60,8 @@ class EmbeddedShardAccessTest {
     @BeforeEach
     void fill() {
         for (int i = 0; i < MAILBOX_MAX; i++) {
-            assertThat(shard.submit(look(new CommandFuture<>()))).isTrue();
+            last = new CommandFuture<>();
+            assertThat(shard.submit(look(last))).isTrue();
         }
     }
 
@@ -79,6 +82,18 @@ class EmbeddedShardAccessTest {
     void aQueueInMemoryWritesNothingForTheNextStart() {
         access.close();
         assertThat(directory.list()).isNotEmpty().noneMatch(file -> file.startsWith("checkpoint"));
+    }
+
+    /** A receive that is interrupted by the close releases its leases in such a step. */
+    @Test
+    void aStepOfARequestIsRejectedWithoutAnExceptionWhileTheQueueCloses() {
+        var client = new EmbeddedClient("app", access, time, new CommittedReplies());
+        CompletableFuture<Boolean> accepted = last.thenApply(done -> client.submit(look(new CommandFuture<>())));
+
+        access.close(); // completes the queued commands
+
+        assertThat(accepted).isCompletedWithValue(false);
+        assertThatThrownBy(() -> client.submit(look(new CommandFuture<>()))).isInstanceOf(ClosedException.class);
     }
 
     @Test
