@@ -17,6 +17,7 @@ import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,6 +38,12 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     /** The maximum long-poll timeout per partition, regardless of the caller's wait. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
+    /**
+     * After this many consecutive reads that found only a few messages, the reader is tailing a stream. It then keeps a
+     * long poll open on each partition, instead of asking each in turn on every read.
+     */
+    static final int TAILING_READS = 8;
+
     private final Engine engine;
     private final Converters converters;
     private final OpenReceivers openReceivers;
@@ -47,6 +54,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private final ReadAhead readAhead;
     private Instant nextRefresh;
     private int turn;
+    private int caughtUpReads;
+    private boolean hasSeenBacklog;
     private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
 
     /**
@@ -109,17 +118,34 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         if (!paused.isEmpty()) {
             active.removeAll(paused);
         }
-        for (int i = 0; i < active.size() && messages.size() < countMax; i++) {
-            Partition partition = active.get((turn + i) % active.size());
-            if (!readNow(partition, countMax, messages)) {
-                break;
-            }
+        // Only a remote engine reads ahead, and only there are the round trips worth saving.
+        boolean isTailing = caughtUpReads == TAILING_READS && !left.isZero() && engine.readAheadCount() > 0;
+        int earlierReads = caughtUpReads;
+        caughtUpReads = 0; // also if this read fails
+        hasSeenBacklog = false;
+        Collections.rotate(active, -turn++);
+        if (!isTailing) {
+            readEach(active, countMax, messages);
         }
-        turn++;
         if (messages.isEmpty() && !left.isZero() && !active.isEmpty()) {
             await(active, countMax, left, messages);
         }
+        if (isTailing && messages.isEmpty() && !closing.isDone()) { // the wait may be shorter than a round trip
+            readEach(active, countMax, messages);
+        }
+        if (!messages.isEmpty() && messages.size() < countMax && !hasSeenBacklog) {
+            caughtUpReads = Math.min(TAILING_READS, earlierReads + 1);
+        }
         return messages;
+    }
+
+    private void readEach(List<Partition> active, int countMax, List<ReceivedMessage> messages) {
+        pendingPolls.values().removeIf(poll -> poll.response().isDone());
+        for (Partition partition : active) {
+            if (messages.size() >= countMax || !readNow(partition, countMax, messages)) {
+                return;
+            }
+        }
     }
 
     /**
@@ -156,7 +182,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         }
     }
 
-    /** Long-polls all partitions and collects the first non-empty response. */
+    /** Long-polls all partitions and collects the responses that have arrived with the first messages. */
     private void await(List<Partition> active, int countMax, Duration wait, List<ReceivedMessage> messages) {
         CompletableFuture<Boolean> timeout =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, Awaiting.nanos(wait), TimeUnit.NANOSECONDS);
@@ -167,7 +193,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
                 Object unused = Awaiting.get(
                         CompletableFuture.anyOf(first.toArray(CompletableFuture<?>[]::new)), wait.plus(GRACE));
                 for (Partition partition : active) {
-                    collectIfDone(partition, messages);
+                    collectIfDone(partition, countMax, messages);
                 }
             }
         } finally {
@@ -182,7 +208,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private CompletableFuture<ReadResponse> longPoll(Partition partition, int countMax, Duration wait) {
         PendingPoll known = pendingPolls.get(partition);
         if (known != null
-                && !known.response().isDone()
+                && (!known.response().isDone() || hasMessages(known))
                 && known.offset() == position(partition)
                 && known.countMax() <= countMax) {
             return known.response();
@@ -193,10 +219,22 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         return response;
     }
 
-    private void collectIfDone(Partition partition, List<ReceivedMessage> messages) {
-        PendingPoll read = pendingPolls.get(partition);
-        if (messages.isEmpty() && read != null && read.response().isDone() && !closing.isDone()) {
-            collect(partition, Awaiting.get(read.response()), messages);
+    /** The poll must be done. */
+    private static boolean hasMessages(PendingPoll poll) {
+        return !poll.response().isCompletedExceptionally()
+                && !poll.response().join().messages().isEmpty();
+    }
+
+    /** A failure is suppressed after other messages have been collected, as in {@link #readNow}. */
+    private void collectIfDone(Partition partition, int countMax, List<ReceivedMessage> messages) {
+        PendingPoll poll = pendingPolls.get(partition);
+        if (poll == null || !poll.response().isDone() || closing.isDone()) {
+            return;
+        }
+        if (messages.isEmpty()
+                || (hasMessages(poll) && poll.response().join().messages().size() <= countMax - messages.size())) {
+            pendingPolls.remove(partition);
+            collect(partition, Awaiting.get(poll.response()), messages);
         }
     }
 
@@ -209,6 +247,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         for (int i = 0; i < received.size(); i++) {
             messages.add(new EngineReceivedMessage(received.get(i), converters));
         }
+        hasSeenBacklog |= ReadAhead.isBacklog(response);
         move(partition, response.nextOffset());
     }
 
@@ -279,6 +318,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     private void jump(Partition partition, long offset) {
+        caughtUpReads = 0;
         readAhead.discard(partition);
         move(partition, offset);
     }

@@ -70,7 +70,7 @@ final class ReadAhead {
         return take(request, response, readsAhead ? List.of(prefetch(request, response)) : List.of());
     }
 
-    private static boolean isBacklog(ReadResponse response) {
+    static boolean isBacklog(ReadResponse response) {
         return response.messages().size() >= BACKLOG_COUNT_MIN;
     }
 
