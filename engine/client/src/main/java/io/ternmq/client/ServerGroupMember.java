@@ -69,6 +69,11 @@ final class ServerGroupMember implements GroupMember {
     }
 
     @Override
+    public boolean releasesFreely() {
+        return popClient.releasesFreely();
+    }
+
+    @Override
     public int receiveMax() {
         return PopClient.RECEIVE_MAX;
     }

@@ -84,6 +84,11 @@ public interface GroupMember extends AutoCloseable {
      */
     CompletableFuture<Void> release(LeasedMessage lease);
 
+    /** Returns whether {@link #release} is known not to count as an attempt. */
+    default boolean releasesFreely() {
+        return true;
+    }
+
     /**
      * Dead-letters a message. The caller must extend the lease first, so that the lease cannot expire while the
      * message is being moved to the dead-letter topic.

@@ -6,6 +6,7 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,6 +52,15 @@ public final class KnownServers {
             }
             return false;
         }
+    }
+
+    /** Returns whether at least one broker has responded to its probe, and all that have are TernMQ. */
+    boolean areAllTern() {
+        List<Boolean> known = areTern.values().stream()
+                .filter(probe -> probe.isDone() && !probe.isCompletedExceptionally())
+                .map(CompletableFuture::join)
+                .toList();
+        return !known.isEmpty() && !known.contains(false);
     }
 
     /** Drops the cached result after unexpected behaviour, since the server may have been replaced. */

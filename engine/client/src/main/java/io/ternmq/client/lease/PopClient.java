@@ -250,6 +250,11 @@ public final class PopClient {
                 response -> null);
     }
 
+    /** Returns whether the brokers that have been probed are all TernMQ servers. */
+    public boolean releasesFreely() {
+        return context.servers().areAllTern();
+    }
+
     /**
      * Copies a message to the dead-letter topic, then acknowledges it.
      *

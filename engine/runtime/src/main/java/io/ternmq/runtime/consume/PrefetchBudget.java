@@ -14,6 +14,9 @@ final class PrefetchBudget {
     /** The processing time that prefetched messages should cover. */
     static final Duration AHEAD = Duration.ofMillis(100);
 
+    /** How often the pace is checked while many messages are held, and the longest that they should wait. */
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
     /** The fixed part of the limit exceeds the handlers' capacity by at most this many messages. */
     static final int SPARE_MAX = 512;
 
@@ -35,6 +38,8 @@ final class PrefetchBudget {
     private long measuredDone;
     private long measuredNs;
     private double donePerNs;
+    private long checkedDone;
+    private long checkedNs;
 
     /**
      * Creates an empty budget.
@@ -58,6 +63,41 @@ final class PrefetchBudget {
     /** Removes finished messages and returns how many are still held. */
     int remove(int messages) {
         return count.addAndGet(-messages);
+    }
+
+    /** Removes messages that were released, which say nothing about the handlers' pace. */
+    synchronized void removeUnhandled(int messages) {
+        receivedCount -= messages;
+        count.addAndGet(-messages);
+    }
+
+    /** Returns whether more messages are held than handlers of any pace may hold. */
+    boolean isAboveMinimum() {
+        return count.get() > countMin;
+    }
+
+    /** Starts the interval over which {@link #surplus} measures the pace. */
+    synchronized void startCheck(long nowNs) {
+        checkedDone = receivedCount - count.get();
+        checkedNs = nowNs;
+    }
+
+    /**
+     * Returns how many messages to release, and starts the next interval. The result is 0 unless the handlers have
+     * become so slow that the held messages would take longer than {@link #CHECK_INTERVAL}.
+     */
+    synchronized int surplus(long nowNs) {
+        int held = count.get();
+        double pace = (double) (receivedCount - held - checkedDone) / Math.max(1, nowNs - checkedNs);
+        startCheck(nowNs);
+        if (held <= countMin + pace * CHECK_INTERVAL.toNanos()) {
+            return 0;
+        }
+        donePerNs = pace;
+        measuredDone = checkedDone;
+        measuredNs = nowNs;
+        countMax = countMin + (int) Math.round(pace * AHEAD.toNanos());
+        return held - countMax;
     }
 
     void removeBytes(long bodyBytes) {

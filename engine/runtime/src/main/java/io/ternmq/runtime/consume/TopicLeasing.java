@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
  *    │          └─ renewed after a third of the lease, or after 15 s in a lane
  *    └── when half of the prefetch budget is free
  * </pre>
- * While large receives drain a backlog, two are in flight, so that the server reads one while the client decodes the
+ * If fast handlers slow down or stall, the messages that were prefetched for them are released to other members.
+ *
+ * <p>While large receives drain a backlog, two are in flight, so that the server reads one while the client decodes the
  * other. They are not long polls, so a consumer that stops at the end of a backlog need not wait for them.
  */
 final class TopicLeasing implements TopicConsumption {
@@ -70,6 +72,7 @@ final class TopicLeasing implements TopicConsumption {
 
     private boolean drainsBacklog;
     private Engine.@Nullable Scheduled renewal;
+    private boolean checksPace;
     private boolean backingOff;
     private boolean paused = true;
     private volatile boolean stopping;
@@ -190,8 +193,42 @@ final class TopicLeasing implements TopicConsumption {
             if (stopping) { // these messages arrived while stop() was releasing the queued messages
                 release(workers.drain());
             }
+            checkPaceLater();
         }
         receive();
+    }
+
+    private synchronized void checkPaceLater() {
+        if (!checksPace && !stopping && !plan.ordered() && budget.isAboveMinimum()) {
+            checksPace = true;
+            budget.startCheck(engine.nanoTime());
+            engine.schedule(PrefetchBudget.CHECK_INTERVAL, this::checkPace);
+        }
+    }
+
+    private void checkPace() {
+        int surplus = member.releasesFreely() ? budget.surplus(engine.nanoTime()) : 0;
+        if (surplus > 0) {
+            releaseNewest(surplus);
+        }
+        synchronized (this) {
+            checksPace = false;
+            checkPaceLater();
+        }
+    }
+
+    /** Releases about so many of the messages that wait for a handler. */
+    private void releaseNewest(int count) {
+        List<List<HeldMessage>> queued = workers.drain();
+        int kept = queued.size();
+        for (int left = count; kept > 0 && left > 0; kept--) {
+            left -= queued.get(kept - 1).size();
+        }
+        workers.add(List.copyOf(queued.subList(0, kept)));
+        release(queued.subList(kept, queued.size()));
+        if (stopping) { // stop() may have missed the kept messages
+            release(workers.drain());
+        }
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
@@ -248,6 +285,8 @@ final class TopicLeasing implements TopicConsumption {
         for (List<HeldMessage> piece : pieces) {
             piece.forEach(HeldMessage::release);
             untrack(piece);
+            budget.removeUnhandled(piece.size());
+            onRemoved(budget.count());
         }
     }
 
@@ -259,7 +298,10 @@ final class TopicLeasing implements TopicConsumption {
                 budget.removeBytes(batch.bodyBytes());
             }
         }
-        if (budget.remove(messages.size()) <= receiveAtCount) {
+    }
+
+    private void onRemoved(int heldCount) {
+        if (heldCount <= receiveAtCount) {
             endIfStopping();
             receiveNow();
         }
@@ -326,6 +368,7 @@ final class TopicLeasing implements TopicConsumption {
             } finally {
                 ended.run();
                 untrack(messages);
+                onRemoved(budget.remove(messages.size()));
             }
         }
 

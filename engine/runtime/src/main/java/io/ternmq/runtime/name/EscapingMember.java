@@ -55,6 +55,11 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     }
 
     @Override
+    public boolean releasesFreely() {
+        return member.releasesFreely();
+    }
+
+    @Override
     public int receiveMax() {
         return member.receiveMax();
     }

@@ -73,6 +73,28 @@ class PrefetchBudgetTest {
         assertThat(still.isEmpty()).isTrue();
     }
 
+    @Test
+    void messagesThatTakeLongerThanACheckIntervalAreASurplus() {
+        budget.add(2_000, 0);
+        budget.startCheck(nowNs);
+
+        handle(2_000, 1_000);
+        assertThat(budget.surplus(nowNs)).isZero();
+
+        handle(1_000, 1_000);
+        assertThat(budget.surplus(nowNs)).isEqualTo(2_000 - LEAST - 100);
+    }
+
+    @Test
+    void theTimeBeforeACheckStartsDoesNotLowerThePace() {
+        handle(1, 60_000);
+        budget.add(2_000, 0);
+        budget.startCheck(nowNs);
+        handle(2_000, 1_000);
+
+        assertThat(budget.surplus(nowNs)).isZero();
+    }
+
     private void handle(int count, long ms) {
         budget.add(count, 0);
         int unused = budget.remove(count);

@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TopicLeasingTest {
@@ -78,6 +79,67 @@ class TopicLeasingTest {
         assertThat(member.nextOffset - before).isBetween(2_000L, 3_000L + 32);
         assertThat(leasing.stop()).isDone();
         assertThat(member.putBack).hasSize((int) (member.nextOffset - before));
+    }
+
+    @Test
+    void whenFastHandlersStallAllButTheOldestFewMessagesAreReleased() {
+        long first = stallDuringABacklog();
+
+        elapse(PrefetchBudget.CHECK_INTERVAL);
+        elapse(PrefetchBudget.CHECK_INTERVAL);
+
+        assertThat(member.putBack.stream().sorted().toList())
+                .isEqualTo(
+                        LongStream.range(first + 32, member.nextOffset).boxed().toList());
+        assertThat(member.openCount()).isZero();
+        handled.clear();
+        runAll();
+        assertThat(handled)
+                .isEqualTo(LongStream.range(first, first + 32).boxed().toList());
+        assertThat(member.oldest().getValue().countMax())
+                .as("released messages do not count as handled")
+                .isLessThanOrEqualTo(32);
+    }
+
+    @Test
+    void nothingIsReleasedIfThatWouldCountAsAnAttempt() {
+        member.releasesFreely = false;
+        long unused = stallDuringABacklog();
+
+        elapse(PrefetchBudget.CHECK_INTERVAL);
+        elapse(PrefetchBudget.CHECK_INTERVAL);
+
+        assertThat(member.putBack).isEmpty();
+    }
+
+    @Test
+    void thePaceOfAnIdleConsumerIsNotChecked() {
+        long unused = stallDuringABacklog();
+        runAll();
+
+        elapse(PrefetchBudget.CHECK_INTERVAL);
+
+        assertThat(member.putBack).isEmpty();
+        assertThat(engine.scheduled).as("only the renewal").hasSize(1);
+    }
+
+    /** Returns the offset of the first message that is not handled. */
+    private long stallDuringABacklog() {
+        member.receiveMax = 1_000;
+        begin(false, threads::add);
+        drainUntilTwoAreInFlight();
+        long first = member.nextOffset;
+        while (member.openCount() > 0) {
+            member.giveAll();
+        }
+        return first;
+    }
+
+    private void elapse(Duration time) {
+        nowNs += time.toNanos();
+        for (int due = engine.scheduled.size(); due > 0; due--) {
+            engine.scheduled.remove().run();
+        }
     }
 
     @Test
@@ -318,6 +380,7 @@ class TopicLeasingTest {
         private final List<CompletableFuture<LeasedMessage>> extending = new ArrayList<>();
         private final Map<CompletableFuture<List<LeasedMessage>>, LeaseRequest> open = new LinkedHashMap<>();
         private int receiveMax = RECEIVE_MAX;
+        private boolean releasesFreely = true;
         private Consumer<LeasedMessage> beforeAck = lease -> {};
         private Instant deadline = Instant.EPOCH.plus(INVISIBLE);
         private Object lastHandle = "";
@@ -341,6 +404,11 @@ class TopicLeasingTest {
         @Override
         public int receiveMax() {
             return receiveMax;
+        }
+
+        @Override
+        public boolean releasesFreely() {
+            return releasesFreely;
         }
 
         void give(int count) {
