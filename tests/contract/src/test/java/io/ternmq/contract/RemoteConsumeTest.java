@@ -15,8 +15,14 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +51,40 @@ class RemoteConsumeTest extends ConsumeContract {
             assertReads(reader, 777, count, ids);
             assertThat(reader.read(1, Duration.ZERO)).isEmpty();
         }
+    }
+
+    @Test
+    void aMemberThatStallsDuringABacklogLeavesItToTheOthers() {
+        int count = 10_000;
+        mq.admin().putTopic(topic, 1);
+        for (int from = 0; from < count; from += 500) {
+            mq.send(Collections.nCopies(500, Message.to(topic).body("m")));
+        }
+        Map<Long, Integer> attempts = new ConcurrentHashMap<>();
+        var stalled = new CompletableFuture<Boolean>();
+        var resumed = new CountDownLatch(1);
+        try {
+            mq.consumer(group)
+                    .on(topic, message -> {
+                        if (message.offset() >= count / 2) {
+                            stalled.complete(true);
+                            resumed.await();
+                        }
+                        attempts.put(message.offset(), message.attempt());
+                    })
+                    .concurrency(4)
+                    .start();
+            await().atMost(Duration.ofSeconds(60)).until(stalled::isDone);
+            try (TernMQ other = queue().instance("till-8").open()) {
+                other.consumer(group)
+                        .on(topic, message -> attempts.put(message.offset(), message.attempt()))
+                        .start();
+                await().atMost(Duration.ofSeconds(60)).until(() -> attempts.size() >= count - 64);
+            }
+        } finally {
+            resumed.countDown();
+        }
+        assertThat(Set.copyOf(attempts.values())).containsExactly(1);
     }
 
     private static void assertReads(Reader reader, int from, int to, List<String> ids) {
