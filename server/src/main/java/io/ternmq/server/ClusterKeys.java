@@ -1,11 +1,12 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.account.Authentication;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.peer.PeerPoller;
+import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         if (remoteFingerprint == null) {
             throw new IOException("it runs an earlier version");
         }
-        if (remoteFingerprint.equals(SecretKeys.fingerprint(key))) {
+        if (remoteFingerprint.equals(Authentication.keyFingerprint(key))) {
             return null;
         }
         return node + (remoteFingerprint.equals(NO_KEY) ? " has none" : " has another one");
@@ -136,15 +137,15 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
             byte[] offered = Base64.getDecoder().decode(request.substring(STORE.length()));
             key = offered.length == KEY_BYTES ? file.storeIfAbsent(offered) : key;
         }
-        return key.length == 0 ? NO_KEY : SecretKeys.fingerprint(key);
+        return key.length == 0 ? NO_KEY : Authentication.keyFingerprint(key);
     }
 
     private void check() {
         try {
             byte[] key = file.reload();
-            String inUse = SecretKeys.fingerprintInUse(nodes.catalog());
+            String inUse = Authentication.keyFingerprintInUse(nodes.catalog());
             boolean isValid = key.length > 0
-                    && (inUse == null ? nodes.isMetadataLeader() : inUse.equals(SecretKeys.fingerprint(key)));
+                    && (inUse == null ? nodes.isMetadataLeader() : inUse.equals(Authentication.keyFingerprint(key)));
             if (inUse != null && !isValid && !isEncrypted && !loggedOwnProblem) {
                 LOG.error(
                         "{} is missing or is not the cluster's key: logins fail while this node is the leader. "

@@ -2,7 +2,7 @@ package io.ternmq.server;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.SettingAdmin;
-import io.ternmq.broker.account.SettingStore;
+import io.ternmq.protocol.access.SettingStore;
 import java.util.List;
 
 /** Validates setting changes and stores them in the metadata shard's log. Call only on admin threads. */

@@ -1,13 +1,13 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.account.AccessMode;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.cli.text.ValueType;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.node.backup.BackupSettings;
 import io.ternmq.node.pubsub.TopicRules;
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.remoting.HostPort;
-import io.ternmq.shard.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

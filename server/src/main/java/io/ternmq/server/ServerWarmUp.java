@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.account.AccessMode;
 import io.ternmq.log.storage.OwnerOnly;
+import io.ternmq.protocol.access.AccessMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

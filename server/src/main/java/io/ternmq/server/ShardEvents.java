@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.catalog.Names;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.slf4j.Logger;

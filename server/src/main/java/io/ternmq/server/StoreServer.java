@@ -1,7 +1,6 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.broker.account.AccessMode;
 import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
@@ -9,6 +8,7 @@ import io.ternmq.http.HttpSettings;
 import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.web.Bcrypt;
 import io.ternmq.web.database.DatabaseBackend;

@@ -7,10 +7,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -24,6 +26,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Set;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -153,29 +156,18 @@ class ArchitectureTest {
             .whereLayer("cluster")
             .mayOnlyAccessLayers("broker", "log", "protocol")
             .whereLayer("remoting")
-            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "protocol")
             .whereLayer("grpc")
-            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "protocol")
             .whereLayer("mqtt")
-            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "protocol")
             .whereLayer("http")
-            .mayOnlyAccessLayers("node", "admin", "tls", "alert", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "alert", "protocol")
             .whereLayer("console")
             .mayOnlyAccessLayers("http")
             .whereLayer("web")
             .mayOnlyAccessLayers(
-                    "http",
-                    "alert",
-                    "tls",
-                    "node",
-                    "admin",
-                    "embedded",
-                    "jdbc",
-                    "engine",
-                    "api",
-                    "broker",
-                    "log",
-                    "protocol")
+                    "http", "alert", "tls", "node", "admin", "embedded", "jdbc", "engine", "api", "protocol")
             .whereLayer("cli")
             .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")
@@ -230,62 +222,22 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..", "java.nio.channels..", "java.nio.file..");
 
-    /**
-     * The values, callbacks and login checks that broker and adapters share instead of copying them. None of
-     * them gives access to a shard.
-     */
-    private static final Set<String> SHARED_WITH_ADAPTERS = Set.of(
-            "broker.account.Authentication",
-            "broker.account.Authorizer",
-            "broker.account.Principal",
-            "broker.admin.AdminErrors",
-            "broker.core.DuplexConnection",
-            "broker.core.RateLimitedLog",
-            "broker.core.Readers",
-            "broker.member.ConsumerKind",
-            "broker.member.Member",
-            "broker.member.TopicSubscription",
-            "broker.receive.OffsetReadResult",
-            "broker.receive.ReceiveCollector",
-            "broker.receive.ReceiveOutcome",
-            "broker.receive.ResponseCollector",
-            "broker.receive.Settlement",
-            "broker.request.Callback",
-            "broker.request.MemoryLimit",
-            "broker.send.ProduceCallback",
-            "broker.send.ProduceRequest",
-            "broker.send.StoredMessages",
-            "broker.traffic.ClientThrottles",
-            "log.RecordSink",
-            "log.storage.OwnerOnly",
-            "shard.catalog.Names",
-            "shard.catalog.Rate",
-            "shard.claim.Connection",
-            "shard.command.ErrorCode",
-            "shard.command.RejectedException",
-            "shard.lease.ChangedLease",
-            "shard.lease.LeaseHandle",
-            "shard.lease.LeaseStatus",
-            "shard.lease.LeasedMessageSink",
-            "shard.memory.Charge",
-            "shard.memory.MemoryAccount",
-            "shard.memory.MemoryBudget",
-            "shard.memory.MemoryUse");
-
     /** An adapter translates its protocol. Whatever holds for all protocols is decided in the node or below. */
     @ArchTest
-    static final ArchRule adaptersSeeOnlyNodeAndAdmin = noClasses()
-            .that()
-            .resideInAnyPackage("io.ternmq.remoting..", "io.ternmq.grpc..", "io.ternmq.mqtt..", "io.ternmq.http..")
-            .should()
-            .dependOnClassesThat(are(belowTheNode()));
-
-    private static DescribedPredicate<JavaClass> belowTheNode() {
-        return describe("below the node", type -> {
-            String name = type.getBaseComponentType().getName().replaceAll("\\$.*", "");
-            return name.matches("io\\.ternmq\\.(broker|shard|log)\\..*")
-                    && !SHARED_WITH_ADAPTERS.contains(name.substring("io.ternmq.".length()));
-        });
+    static void eachAdapterUsesFewTypesOfTheNode(JavaClasses classes) {
+        for (String adapter : List.of("remoting", "grpc", "mqtt", "http", "web")) {
+            assertThat(classes.stream()
+                            .filter(type -> type.getName().startsWith("io.ternmq." + adapter + "."))
+                            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                            .map(use -> use.getTargetClass()
+                                    .getBaseComponentType()
+                                    .getName()
+                                    .replaceAll("\\$.*", ""))
+                            .filter(name -> name.startsWith("io.ternmq.node."))
+                            .distinct())
+                    .as(adapter)
+                    .hasSizeLessThanOrEqualTo(40);
+        }
     }
 
     @ArchTest

@@ -1,24 +1,24 @@
 package io.ternmq.shard;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.shard.catalog.Rate;
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ final class Sender implements Client {
         public void onSuccess(StoredMessages stored) {
             answers++;
             for (int i = 0; i < stored.count(); i++) {
-                offsets.add(stored.message(i).queueOffset());
+                offsets.add(stored.offset(i));
             }
         }
 

@@ -11,12 +11,12 @@ import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.delay.DelayLevels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -207,7 +207,7 @@ class ShardThreadTest {
 
     /** The template topic's first queue: it is there from the first start, and nobody else writes to it. */
     private static int systemQueue(Shard shard) {
-        var topic = shard.catalog().topic(io.ternmq.shard.catalog.Names.TEMPLATE_TOPIC);
+        var topic = shard.catalog().topic(io.ternmq.protocol.naming.Names.TEMPLATE_TOPIC);
         assertThat(topic).isNotNull();
         return topic.queueNo(DelayLevels.queueId(1));
     }

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
 import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,7 @@
 package io.ternmq.log;
 
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.message.RecordSink;
 
 /**
  * One read of a queue. Filters the index entries, fetches records that lie close together with a single file read (a

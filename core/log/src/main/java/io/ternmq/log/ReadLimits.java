@@ -1,5 +1,7 @@
 package io.ternmq.log;
 
+import io.ternmq.protocol.message.RecordSink;
+
 /**
  * Limits for one read.
  *

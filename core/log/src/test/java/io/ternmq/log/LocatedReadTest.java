@@ -3,6 +3,7 @@ package io.ternmq.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.RecordSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

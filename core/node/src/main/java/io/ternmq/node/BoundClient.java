@@ -1,14 +1,14 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.Command;
 import org.jspecify.annotations.Nullable;
 

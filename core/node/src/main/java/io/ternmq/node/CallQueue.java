@@ -1,9 +1,9 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**

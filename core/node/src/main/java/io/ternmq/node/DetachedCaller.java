@@ -1,7 +1,7 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 
 /** A caller without a connection: the node itself, or a client of another thread or node. */

@@ -1,8 +1,8 @@
 package io.ternmq.node;
 
 import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.retention.PeerGroups;
 import java.util.List;
 import java.util.Map;

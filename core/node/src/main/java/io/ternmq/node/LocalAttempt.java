@@ -1,8 +1,8 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,10 @@
 package io.ternmq.node;
 
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;

@@ -1,15 +1,18 @@
 package io.ternmq.node;
 
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Readers;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.PasswordHashing;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,6 +87,11 @@ public final class Node implements AutoCloseable {
     /** Returns the authentication against the users of the metadata shard. */
     public Authentication authentication() {
         return authentication;
+    }
+
+    /** Call at startup, before the ports are opened. */
+    public void configureAccess(AccessMode mode, SecretKeys keys, PasswordHashing hashing) {
+        authentication.configure(mode, keys, hashing);
     }
 
     /** Returns the account for memory that belongs to no shard, such as connections. */

@@ -1,6 +1,6 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.request.Callback;
 
 /** Executes the requests of a {@link ShardHandle}: a local shard, or the link to another node. */
 public interface ShardLeader {

@@ -1,7 +1,7 @@
 package io.ternmq.node;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.protocol.request.Callback;
 
 /**
  * A request that runs at a shard's leader. To cross nodes it must be a record that is {@linkplain Node#register
@@ -14,7 +14,7 @@ public interface ShardRequest<R> {
      * Authorizes and starts the request. Runs on an event loop and must not block.
      *
      * @param callback to be invoked once, on the client's event loop
-     * @throws io.ternmq.shard.command.RejectedException instead of invoking the callback
+     * @throws io.ternmq.protocol.request.RejectedException instead of invoking the callback
      */
     void execute(LocalShard shard, Client client, Callback<R> callback);
 

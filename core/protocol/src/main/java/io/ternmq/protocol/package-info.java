@@ -1,7 +1,6 @@
 /**
- * The binary formats shared by all modules: RocketMQ's message record and its remoting frames.
- *
- * <p>This module only encodes and decodes; it keeps no state and never blocks.
+ * What all layers share: RocketMQ's message record and remoting frames, and the values and callbacks that pass between
+ * an adapter and a shard. Nothing here gives access to a shard, and nothing blocks.
  */
 @NullMarked
 package io.ternmq.protocol;

@@ -1,6 +1,6 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.Decision;
 import java.util.ArrayList;
 import java.util.List;

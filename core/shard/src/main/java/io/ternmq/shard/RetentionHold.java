@@ -1,7 +1,7 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.state.ShardState;
 
 /**

@@ -22,7 +22,7 @@ public interface ShardListener extends LogListener {
 
     /**
      * A delayed message for the topic could not be delivered. It is kept in
-     * {@link io.ternmq.shard.catalog.Names#UNDELIVERED_TOPIC}, or skipped if it cannot be copied either.
+     * {@link io.ternmq.protocol.naming.Names#UNDELIVERED_TOPIC}, or skipped if it cannot be copied either.
      */
     default void delayedMessageUndelivered(String topic, boolean isKept) {}
 

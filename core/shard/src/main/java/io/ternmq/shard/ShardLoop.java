@@ -1,6 +1,7 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SystemTopics;
@@ -8,7 +9,6 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.Relocator;

@@ -1,11 +1,11 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.state.PendingProgress;
 
 /** Keeps the memory budget up to date with the leader's memory use. Shard thread only. */

@@ -1,8 +1,8 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.shard.claim.QueueClaims;
-import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.transaction.TransactionSettings;
 
 /**

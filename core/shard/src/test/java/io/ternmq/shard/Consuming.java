@@ -2,19 +2,19 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.QueueRef;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.AwaitLeasable;
-import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeasePoll;
-import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.LeasedMessages;
-import io.ternmq.shard.lease.QueueRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -6,12 +6,12 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.lease.LeasePoll;
-import io.ternmq.shard.lease.LeaseStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -371,7 +371,7 @@ class LaneTest {
         Consuming.Notice ofBlue = blue.notice(LONG_MS);
         send("blue m0");
         assertThat(ofBlue.answered).isTrue();
-        assertThat(ofBlue.result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(ofBlue.result()).isEqualTo(ReceiveOutcome.Kind.FOUND);
         assertThat(ofBase.answered).isFalse();
         blue.leave();
         assertThat(ofBase.answered).isTrue();
@@ -463,7 +463,7 @@ class LaneTest {
         send("m0");
         assertThat(Consuming.bodies(ofBase.held())).containsExactly("m0");
         assertThat(left.answered).isTrue();
-        assertThat(left.result()).isEqualTo(LeasePoll.Result.NOTHING);
+        assertThat(left.result()).isEqualTo(ReceiveOutcome.Kind.NOTHING);
     }
 
     @Test
@@ -472,7 +472,7 @@ class LaneTest {
             join(base.inLane("lane" + i, "member" + i));
         }
         Consuming.Take oneMore = blue.ask(8, Consuming.INVISIBLE_MS, LONG_MS);
-        assertThat(oneMore.result()).isEqualTo(LeasePoll.Result.TOO_MANY_WAIT);
+        assertThat(oneMore.result()).isEqualTo(ReceiveOutcome.Kind.TOO_MANY_WAIT);
         base.inLane("lane7", "member7").leave();
         join(blue);
     }

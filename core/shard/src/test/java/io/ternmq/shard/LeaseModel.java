@@ -2,8 +2,8 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.Consuming.Held;
-import io.ternmq.shard.catalog.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

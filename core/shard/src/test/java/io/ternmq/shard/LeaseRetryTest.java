@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.LeasePoll;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -78,10 +78,10 @@ class LeaseRetryTest {
         assertThat(waiting.answered).isFalse();
         shard.send(RETRIES, "again");
         assertThat(waiting.answered).isTrue();
-        assertThat(waiting.result()).isEqualTo(LeasePoll.Result.FOUND);
-        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(waiting.result()).isEqualTo(ReceiveOutcome.Kind.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(ReceiveOutcome.Kind.FOUND);
         billing.withRetries = false;
-        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
+        assertThat(billing.notice(0).result()).isEqualTo(ReceiveOutcome.Kind.NOTHING);
     }
 
     @Test
@@ -91,8 +91,8 @@ class LeaseRetryTest {
         Consuming.Notice waiting = new Consuming(shard, "billing", "others").notice(LONG_MS);
         handOver("of others", "others");
         assertThat(waiting.answered).isTrue();
-        assertThat(new Consuming(shard, "billing", "others").notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
-        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
+        assertThat(new Consuming(shard, "billing", "others").notice(0).result()).isEqualTo(ReceiveOutcome.Kind.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(ReceiveOutcome.Kind.NOTHING);
     }
 
     @Test

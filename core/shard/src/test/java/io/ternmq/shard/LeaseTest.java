@@ -6,18 +6,18 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.AcquireLeases;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeasePoll;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,7 +194,7 @@ class LeaseTest {
         assertThat(second.answered).isFalse();
         shard.advance(10_100);
         assertThat(second.answered).isTrue();
-        assertThat(second.result()).isEqualTo(LeasePoll.Result.NOTHING);
+        assertThat(second.result()).isEqualTo(ReceiveOutcome.Kind.NOTHING);
     }
 
     @Test

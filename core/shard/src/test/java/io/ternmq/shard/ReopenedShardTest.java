@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.ShardSettings.Flush;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;

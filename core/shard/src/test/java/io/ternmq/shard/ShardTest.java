@@ -3,11 +3,11 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;

@@ -6,7 +6,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 
 /** Maps the shard's error codes to API exceptions. */
 final class ApiExceptions {

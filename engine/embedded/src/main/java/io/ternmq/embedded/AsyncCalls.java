@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.protocol.message.MalformedMessageException;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

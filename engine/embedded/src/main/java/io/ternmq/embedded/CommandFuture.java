@@ -1,10 +1,10 @@
 package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.spi.Address;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -2,11 +2,11 @@ package io.ternmq.embedded;
 
 import io.ternmq.Message;
 import io.ternmq.Partition;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertiesWriter;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.message.OutgoingProperties;
 import java.util.List;

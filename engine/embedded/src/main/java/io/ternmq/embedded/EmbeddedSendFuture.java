@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -2,8 +2,8 @@ package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

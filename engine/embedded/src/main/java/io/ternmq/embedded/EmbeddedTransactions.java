@@ -10,7 +10,6 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.EngineMQ;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
@@ -60,8 +59,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         return sends.send(partition, message, Map.of(PropertyNames.TRANSACTION_PREPARED, "true"), group, half -> {
-            EncodedMessage stored = half.message(0);
-            return new Half(Sends.receipt(partition, message, half, 0), stored.position(), stored.queueOffset(), group);
+            return new Half(Sends.receipt(partition, message, half, 0), half.position(0), half.offset(0), group);
         });
     }
 

@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 
 /** Converts API filters to broker subscriptions. */
 final class Filters {

@@ -1,8 +1,8 @@
 package io.ternmq.embedded;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.broker.receive.ResponseCollector;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,17 +1,17 @@
 package io.ternmq.embedded;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.request.Client;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.log.RecordSink;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.receive.OffsetReadResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

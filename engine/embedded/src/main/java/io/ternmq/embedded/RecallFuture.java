@@ -2,8 +2,8 @@ package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.RecallResult;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.CompletableFuture;
 
 /** The result of recalling a scheduled message, as a future. */

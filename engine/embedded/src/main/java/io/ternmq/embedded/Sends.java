@@ -4,12 +4,12 @@ import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.Shard;
-import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.shard.timer.RecallHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,11 +89,12 @@ final class Sends {
     }
 
     static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {
-        TimerKey timer = stored.timer();
         return new SendReceipt(
                 message.id(),
                 new Partition(partition.topic(), partition.broker(), stored.queueId(i)),
-                stored.message(i).queueOffset(),
-                timer == null ? Optional.empty() : Optional.of(RecallHandles.of(timer)));
+                stored.offset(i),
+                Optional.ofNullable(stored.recallHandle(""))
+                        .map(RecallHandle::decode)
+                        .map(handle -> RecallHandles.of(handle.key())));
     }
 }

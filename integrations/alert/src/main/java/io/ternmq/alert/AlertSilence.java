@@ -2,8 +2,8 @@ package io.ternmq.alert;
 
 import io.ternmq.admin.AlertRule;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -5,7 +5,7 @@ import io.ternmq.admin.ChannelKind;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.MailServer;
 import io.ternmq.broker.account.AccountRecords;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**

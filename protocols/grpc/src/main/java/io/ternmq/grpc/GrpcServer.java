@@ -10,10 +10,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.grpc.call.CallLimiter;
 import io.ternmq.grpc.call.CallLoop;
 import io.ternmq.grpc.call.GrpcConnection;
@@ -24,10 +20,14 @@ import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.shard.catalog.Rate;
-import io.ternmq.shard.memory.MemoryAccount;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class GrpcServer implements AutoCloseable {
     private final MemoryLimit memory;
     private final Host host;
     private final EpochClock clock;
-    private final Authentication authentication;
+    private final Authenticator authentication;
     private final TlsOrPlain negotiator;
     private final Server server;
     private volatile @Nullable ServerChannel listener;
@@ -89,7 +89,7 @@ public final class GrpcServer implements AutoCloseable {
             IntFunction<@Nullable String> charge,
             IntConsumer release,
             EpochClock clock,
-            Authentication authentication,
+            Authenticator authentication,
             Executor background) {}
 
     private GrpcServer(

@@ -1,6 +1,6 @@
 package io.ternmq.grpc;
 
-import io.ternmq.shard.catalog.Rate;
+import io.ternmq.protocol.limit.Rate;
 import io.ternmq.tls.ServerTls;
 import java.util.Optional;
 

@@ -21,7 +21,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.ternmq.shard.catalog.Rate;
+import io.ternmq.protocol.limit.Rate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -23,7 +23,7 @@ import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.grpc.stub.MetadataUtils;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.nio.file.Path;

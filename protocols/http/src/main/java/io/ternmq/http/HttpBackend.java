@@ -1,12 +1,12 @@
 package io.ternmq.http;
 
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.http.messaging.HttpMessaging;
 import io.ternmq.http.messaging.NodeMessaging;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.limit.MemoryAccount;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record HttpBackend(
         HttpMessaging messaging,
         AdminEntry admin,
-        Authentication authentication,
+        Authenticator authentication,
         MemoryAccount memory,
         EpochClock clock,
         EpochClock time,

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryUse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

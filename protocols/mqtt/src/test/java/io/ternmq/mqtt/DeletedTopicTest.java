@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.pubsub.MqttRecords;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.ternmq.mqtt;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Cancellable;
@@ -11,10 +10,11 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.node.pubsub.LoggingCallback;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardLog;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.FormerPosition;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
 import java.util.List;

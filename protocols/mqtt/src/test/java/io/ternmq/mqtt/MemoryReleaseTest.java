@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.SystemTopics;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.memory.MemoryUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

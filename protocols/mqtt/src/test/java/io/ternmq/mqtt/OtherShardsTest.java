@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Partitioner;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;

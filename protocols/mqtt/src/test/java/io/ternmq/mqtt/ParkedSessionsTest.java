@@ -11,7 +11,7 @@ import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

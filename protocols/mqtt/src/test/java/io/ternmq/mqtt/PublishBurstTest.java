@@ -10,11 +10,11 @@ import static io.ternmq.mqtt.WireClient.props;
 import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.memory.MemoryUse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.WireClient.Props;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.nio.file.Path;

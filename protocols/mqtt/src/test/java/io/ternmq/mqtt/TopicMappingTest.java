@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.TopicRules;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;

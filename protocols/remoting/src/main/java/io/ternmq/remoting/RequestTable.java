@@ -1,6 +1,6 @@
 package io.ternmq.remoting;
 
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;

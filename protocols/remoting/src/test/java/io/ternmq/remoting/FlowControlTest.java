@@ -3,11 +3,11 @@ package io.ternmq.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.RemotingLimits;
-import io.ternmq.shard.catalog.Rate;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

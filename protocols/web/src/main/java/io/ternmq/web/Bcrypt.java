@@ -2,7 +2,7 @@ package io.ternmq.web;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import io.ternmq.broker.account.PasswordHashing;
+import io.ternmq.protocol.access.PasswordHashing;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 

@@ -1,17 +1,15 @@
 package io.ternmq.web;
 
-import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.log.storage.OwnerOnly;
+import io.ternmq.node.account.SecretFiles;
+import io.ternmq.protocol.access.SecretKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,14 +69,7 @@ public final class SecretKeyFile implements SecretKeys {
     /** Stores the key unless the file exists, and returns the key now in the file. */
     public synchronized byte[] storeIfAbsent(byte[] key) {
         try {
-            Path unused = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
-            OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
-                    .close();
-            Files.writeString(
-                    file,
-                    Base64.getEncoder().encodeToString(key) + "\n",
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
+            SecretFiles.create(file, Base64.getEncoder().encodeToString(key) + "\n");
             cached = key;
             LOG.info("Wrote the key file {}: keep a copy of it", file);
             return key;

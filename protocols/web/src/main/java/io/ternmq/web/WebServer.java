@@ -1,7 +1,6 @@
 package io.ternmq.web;
 
 import io.ternmq.alert.NodeAlerts;
-import io.ternmq.broker.account.AccessMode;
 import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
@@ -11,7 +10,8 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.web.database.DatabaseBackend;
 import java.util.Objects;
 
@@ -35,7 +35,7 @@ public final class WebServer implements AutoCloseable {
         LocalShard shard = Objects.requireNonNull(node.router().metadata().local(), "the queue is closed");
         HttpSettings settings =
                 options.http(shard.identity().brokerName(), node.clock().time());
-        node.authentication().configure(AccessMode.AUTO, options.keys(), new Bcrypt());
+        node.configureAccess(AccessMode.AUTO, options.keys(), new Bcrypt());
         NodeAlerts.provide(node);
         HttpServer http = HttpServer.start(settings, HttpBackend.of(node, new Messaging(node), admin), HttpGate.OPEN);
         NodeAlerts.start(shard, admin);

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.Node;
 import io.ternmq.node.pubsub.UpgradeCheck;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.tls.PemFiles;
 import io.ternmq.tls.ServerIdentity;
 import java.io.ByteArrayOutputStream;

@@ -3,12 +3,12 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

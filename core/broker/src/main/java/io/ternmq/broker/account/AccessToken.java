@@ -1,7 +1,7 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.ternmq.broker.account;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

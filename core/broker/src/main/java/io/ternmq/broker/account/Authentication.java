@@ -1,16 +1,21 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.PasswordHashing;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.agrona.concurrent.EpochClock;
@@ -18,12 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Authenticates clients. While authentication is not required, every client is {@link Principal#ANONYMOUS}, whatever
- * credentials it presents. Committed changes to users apply from the next request. Thread-safe; only {@link #login} is
- * slow.
- */
-public final class Authentication {
+/** Authenticates clients against the users in the settings of the metadata shard, or of a database. */
+public final class Authentication implements Authenticator {
     /** Set once a user exists, which makes authentication required. */
     static final SettingKey HAS_USERS = new SettingKey(SettingKey.ACCOUNT_STATE, "has-users");
 
@@ -36,7 +37,7 @@ public final class Authentication {
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
-    private final Supplier<Catalog> catalog;
+    private final Function<SettingKey, @Nullable String> settings;
     private final EpochClock clock;
     private final LoginThrottle loginThrottle;
     private final Authorizer authorizer = new Authorizer(this);
@@ -45,17 +46,9 @@ public final class Authentication {
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
 
-    /**
-     * @param catalog contains the users
-     * @param clock used for token expiry
-     */
-    public Authentication(Catalog catalog, EpochClock clock) {
-        this(() -> catalog, clock);
-    }
-
-    /** @param catalog supplies the current catalog of the metadata shard */
-    public Authentication(Supplier<Catalog> catalog, EpochClock clock) {
-        this.catalog = catalog;
+    /** @param settings looks up the committed value of a setting */
+    public Authentication(Function<SettingKey, @Nullable String> settings, EpochClock clock) {
+        this.settings = settings;
         this.clock = clock;
         this.loginThrottle = new LoginThrottle(clock);
     }
@@ -81,7 +74,7 @@ public final class Authentication {
      * decrypt them or no secrets are stored.
      */
     public @Nullable String keyProblem() {
-        String fingerprint = catalog.get().setting(KEY_FINGERPRINT);
+        String fingerprint = settings.apply(KEY_FINGERPRINT);
         byte[] key = keys.find();
         if (fingerprint == null || (key.length > 0 && fingerprint.equals(new SecretBox(key).fingerprint()))) {
             return null;
@@ -107,31 +100,24 @@ public final class Authentication {
     }
 
     public AccountRecords records() {
-        return new AccountRecords(keys, hashing, clock, () -> catalog.get().setting(KEY_FINGERPRINT));
+        return new AccountRecords(keys, hashing, clock, () -> settings.apply(KEY_FINGERPRINT));
     }
 
+    @Override
     public boolean isRequired() {
         return switch (mode) {
-            case AUTO -> catalog.get().setting(HAS_USERS) != null;
+            case AUTO -> settings.apply(HAS_USERS) != null;
             case REQUIRED -> true;
             case OFF -> false;
         };
     }
 
-    /** Returns the principal of a client that presents no credentials. */
+    @Override
     public Principal anonymous() {
         return isRequired() ? Principal.UNAUTHENTICATED : Principal.ANONYMOUS;
     }
 
-    /**
-     * Authenticates a client by a signature computed with the user's secret.
-     *
-     * @param from the client address
-     * @param name the user name, also called the access key
-     * @param signature an HMAC-SHA1
-     * @param content feeds the signed content into the MAC
-     * @throws RejectedException if the signature is wrong or the user does not exist
-     */
+    @Override
     public Principal signedBy(HostAddress from, String name, byte[] signature, Consumer<Mac> content) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
@@ -150,12 +136,7 @@ public final class Authentication {
                         + "' is wrong (expected: a user that exists, and the secret of that user)");
     }
 
-    /**
-     * Authenticates a person by password, or an application by its secret. May take 100 ms, so do not call it on an
-     * event loop.
-     *
-     * @throws RejectedException if the credentials are wrong
-     */
+    @Override
     public Principal login(HostAddress from, String name, String password) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
@@ -170,11 +151,7 @@ public final class Authentication {
         throw failed(from, name, "user or password is wrong");
     }
 
-    /**
-     * Authenticates a client by token.
-     *
-     * @throws RejectedException if the token is unknown or expired
-     */
+    @Override
     public Principal byToken(HostAddress from, String token) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
@@ -182,7 +159,7 @@ public final class Authentication {
         loginThrottle.admit(from, TOKEN_NAME);
         String digest = Secrets.digest(token);
         SettingKey key = AccessToken.key(digest);
-        String text = catalog.get().setting(key);
+        String text = settings.apply(key);
         if (text != null) {
             AccessToken found = AccessToken.parse(digest, text);
             CachedUser user = clock.time() < found.expiresMs() ? find(found.user()) : null;
@@ -194,10 +171,7 @@ public final class Authentication {
         throw failed(from, TOKEN_NAME, "the token is invalid or has expired");
     }
 
-    /**
-     * Returns the current principal of a previously authenticated user, such as the user of a console session;
-     * {@link Principal#UNAUTHENTICATED} if the user no longer exists.
-     */
+    @Override
     public Principal currentPrincipal(String name) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
@@ -206,8 +180,8 @@ public final class Authentication {
         return user == null ? Principal.UNAUTHENTICATED : user.principal();
     }
 
-    /** Implements {@link Authorizer#current}. */
-    Principal refresh(Principal login) {
+    @Override
+    public Principal current(Principal login) {
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;
         }
@@ -227,11 +201,11 @@ public final class Authentication {
     }
 
     private boolean isValid(Principal.TokenLogin token) {
-        return clock.time() < token.expiresMs() && catalog.get().setting(token.key()) != null;
+        return clock.time() < token.expiresMs() && settings.apply(token.key()) != null;
     }
 
     boolean exists(String name) {
-        return catalog.get().setting(Account.key(name)) != null;
+        return settings.apply(Account.key(name)) != null;
     }
 
     /** Records a failure. An invalid name is not recorded, because it could contain anything. */
@@ -243,7 +217,7 @@ public final class Authentication {
     /** Returns the current version of the user; null if the user does not exist or is disabled. */
     private @Nullable CachedUser find(String name) {
         CachedUser before = cache.get(name);
-        String text = catalog.get().setting(before == null ? Account.key(name) : before.key);
+        String text = settings.apply(before == null ? Account.key(name) : before.key);
         if (text == null) {
             if (before != null) {
                 cache.remove(name, before);
@@ -351,10 +325,20 @@ public final class Authentication {
         }
     }
 
-    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
+    @Override
     public String credentialFingerprint(String name) {
-        String text = catalog.get().setting(Account.key(name));
+        String text = settings.apply(Account.key(name));
         Account account = text == null ? null : Account.parse(name, text);
         return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
+    }
+
+    /** Returns a value that identifies the key without revealing it. */
+    public static String keyFingerprint(byte[] key) {
+        return new SecretBox(key).fingerprint();
+    }
+
+    /** Returns the fingerprint of the key that encrypted the user secrets; null while there are no secrets. */
+    public static @Nullable String keyFingerprintInUse(Catalog catalog) {
+        return catalog.setting(KEY_FINGERPRINT);
     }
 }

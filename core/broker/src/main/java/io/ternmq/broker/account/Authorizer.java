@@ -1,6 +1,8 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +20,9 @@ public final class Authorizer {
         this.authentication = authentication;
     }
 
-    /**
-     * Returns the same login with its current rights.
-     *
-     * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
-     *     token was deleted or has expired, or if the login was anonymous and the server now requires one
-     */
+    /** See {@link Authenticator#current}. */
     public Principal current(Principal login) {
-        return authentication.refresh(login);
+        return authentication.current(login);
     }
 
     /**

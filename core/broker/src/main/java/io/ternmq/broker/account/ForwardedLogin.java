@@ -1,6 +1,7 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.naming.SettingKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ public record ForwardedLogin(
                 Principal user = authentication.authorizer().restore(identity);
                 yield token == null || user.name().isEmpty()
                         ? user
-                        : authentication.refresh(user.with(new Principal.TokenLogin(token, tokenExpiresMs)));
+                        : authentication.current(user.with(new Principal.TokenLogin(token, tokenExpiresMs)));
             }
         };
     }

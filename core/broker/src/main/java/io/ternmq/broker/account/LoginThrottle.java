@@ -1,8 +1,8 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.protocol.access.SecretKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;

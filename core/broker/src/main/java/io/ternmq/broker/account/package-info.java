@@ -7,7 +7,7 @@
  *
  * <p>The broker API checks permissions where it creates a command, so a protocol adapter only has to authenticate its
  * client. While no user exists and access control is not required, every client may do everything, like
- * {@link io.ternmq.broker.account.Principal#OWNER}. Once the first user exists, all adapters reject unauthenticated
+ * {@link io.ternmq.protocol.access.Principal#OWNER}. Once the first user exists, all adapters reject unauthenticated
  * clients.
  *
  * <p>Users are stored as settings in the log, so every node of a cluster has them. Change them through

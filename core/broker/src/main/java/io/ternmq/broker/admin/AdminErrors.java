@@ -1,23 +1,12 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import java.util.Locale;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 
 /** Creates the rejections that several admin operations share. */
-public final class AdminErrors {
+final class AdminErrors {
     private AdminErrors() {}
-
-    /** Converts a rejection to the admin interface's exception. */
-    public static AdminException of(RejectedException rejection) {
-        ErrorCode code = rejection.errorCode();
-        return new AdminException(
-                AdminException.Kind.valueOf(code.kind().name()),
-                code.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                rejection.detail());
-    }
 
     /** @param detail in the form {@code name: value (expected: ...)} */
     static RejectedException illegal(String detail) {

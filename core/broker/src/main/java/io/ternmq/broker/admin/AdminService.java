@@ -2,9 +2,9 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.common.Jobs;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.account.SettingStore;
 import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.SettingStore;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 

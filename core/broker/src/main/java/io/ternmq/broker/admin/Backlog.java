@@ -3,7 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;

@@ -2,8 +2,8 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.Given;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.lease.LeaseSnapshot;
-import io.ternmq.shard.lease.QueueRef;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

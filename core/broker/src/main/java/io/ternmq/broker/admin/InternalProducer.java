@@ -1,25 +1,24 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.SentMessage;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -63,13 +62,12 @@ public final class InternalProducer implements Client {
         produceService.send(this, produceRequest, new ProduceCallback() {
             @Override
             public void onSuccess(StoredMessages messages) {
-                EncodedMessage message = messages.message(0);
-                MessageRecord record = new MessageRecord().wrap(message.buffer(), message.index(), message.length());
+                MessageRecord record = messages.record(0, new MessageRecord());
                 stored.complete(new SentMessage(
                         Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
                         produceRequest.topic(),
                         messages.queueId(0),
-                        message.queueOffset()));
+                        messages.offset(0)));
             }
 
             @Override

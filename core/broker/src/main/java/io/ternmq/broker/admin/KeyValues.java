@@ -1,9 +1,9 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.KeyValueAdmin;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.account.SettingStore;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.state.Settings;
 import java.util.Map;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.MessageKeyQuery;
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordSink;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

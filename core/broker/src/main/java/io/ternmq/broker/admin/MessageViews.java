@@ -11,7 +11,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;

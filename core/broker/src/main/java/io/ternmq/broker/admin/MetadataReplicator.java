@@ -1,13 +1,13 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.SettingPut;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.AtomicProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -32,7 +32,7 @@ record ResendRequest(
         int sysFlag,
         long bornMs,
         AppendRule alongside)
-        implements ProduceRequest {
+        implements AtomicProduceRequest {
 
     /** The property that holds the offset id of the message that this one is a copy of. */
     static final String REDRIVEN_FROM = "REDRIVEN_FROM";

@@ -1,7 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.ShardStats;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;

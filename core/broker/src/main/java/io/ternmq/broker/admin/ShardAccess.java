@@ -1,16 +1,16 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

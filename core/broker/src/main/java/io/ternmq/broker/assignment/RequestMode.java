@@ -1,6 +1,6 @@
 package io.ternmq.broker.assignment;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 
 /**
  * How a group's members fetch a topic's messages. Stored as a setting in the log.

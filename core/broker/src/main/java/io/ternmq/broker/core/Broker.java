@@ -9,17 +9,17 @@ import io.ternmq.broker.traffic.GroupThrottles;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.DiskSpace;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.delivery.ReadableQueues;
-import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.tail.QueueWatch;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class Broker implements AutoCloseable {
 
     /** Creates the broker with the given reader threads, which perform reads that may hit the disk. */
     public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock, Readers readers) {
-        this(shard, membership, replies, clock, readers, new Authentication(shard.catalog(), clock));
+        this(shard, membership, replies, clock, readers, new Authentication(shard.catalog()::setting, clock));
     }
 
     /** Creates the broker for one shard of a multi-shard cluster. All shards share the same users. */

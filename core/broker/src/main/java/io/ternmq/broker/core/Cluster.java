@@ -2,8 +2,8 @@ package io.ternmq.broker.core;
 
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.NodeReport;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

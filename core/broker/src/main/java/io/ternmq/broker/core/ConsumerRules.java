@@ -1,14 +1,14 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.state.HeapBytes;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 
 /**
  * The auto-creation settings.

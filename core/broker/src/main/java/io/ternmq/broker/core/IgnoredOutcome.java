@@ -1,6 +1,6 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 
 /** A no-op outcome for fire-and-forget commands. */

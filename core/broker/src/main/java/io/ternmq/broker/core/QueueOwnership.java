@@ -1,14 +1,14 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.member.Membership;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.shard.record.CommittedOffset;
 import org.jspecify.annotations.Nullable;
 

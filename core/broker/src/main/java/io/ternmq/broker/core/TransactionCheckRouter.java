@@ -1,10 +1,12 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.member.DuplexConnection;
+import io.ternmq.protocol.member.Member;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionCheckHook;

@@ -1,5 +1,8 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.Member;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.List;
 
 /**

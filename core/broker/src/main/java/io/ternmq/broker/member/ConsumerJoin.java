@@ -1,5 +1,7 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.Collection;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.Collection;
 
 /**

@@ -1,6 +1,7 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;

@@ -1,8 +1,11 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.Member;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

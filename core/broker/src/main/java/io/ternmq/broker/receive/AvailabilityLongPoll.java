@@ -1,10 +1,11 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.lease.AwaitLeasable;
 import io.ternmq.shard.lease.Leases;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class AvailabilityLongPoll extends AwaitLeasable implements Completion {
     public void finish() {
         client.endWaiting();
         if (rejection == null) {
-            callback.onSuccess(ReceiveOutcome.Kind.of(result()));
+            callback.onSuccess(result());
         } else {
             callback.onRejected(rejection);
         }

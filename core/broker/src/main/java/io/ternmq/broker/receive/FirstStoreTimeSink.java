@@ -1,7 +1,7 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
 import org.agrona.DirectBuffer;
 
 /** A pass-through sink that records the store time of the first record. Not thread-safe. */

@@ -1,7 +1,7 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.ConsumeLimiter;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.LaneMember;

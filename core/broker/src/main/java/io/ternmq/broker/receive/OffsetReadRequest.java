@@ -1,6 +1,6 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 
 /**
  * A request to read by offset.

@@ -1,10 +1,10 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.request.Completion;
+import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.AwaitMessages;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** The long poll of a {@link ReadJob}, parked in the shard until a message arrives. */

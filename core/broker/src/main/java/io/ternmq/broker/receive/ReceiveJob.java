@@ -1,20 +1,22 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.ReceiveCollector;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
-import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.shard.lease.LeasedMessages;
 import io.ternmq.shard.lease.UnsentLeases;
-import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +142,7 @@ final class ReceiveJob {
     void onLeased(ReceiveLongPoll poll) {
         client.endWaiting();
         if (poll.leased().isEmpty()) {
-            end(ReceiveOutcome.Kind.of(poll.result()));
+            end(poll.result());
         } else if (!isAwaited()) {
             returned(poll).releaseAll(0);
         } else if (!client.isReady() || !client.memory().hasCapacity()) {

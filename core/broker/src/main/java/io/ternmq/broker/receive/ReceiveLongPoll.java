@@ -1,8 +1,8 @@
 package io.ternmq.broker.receive;
 
 import io.ternmq.broker.request.Completion;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.Leases;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,16 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.Leases;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

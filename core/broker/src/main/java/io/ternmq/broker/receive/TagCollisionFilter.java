@@ -1,7 +1,7 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Set;

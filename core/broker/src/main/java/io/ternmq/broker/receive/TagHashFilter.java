@@ -1,7 +1,7 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.Arrays;
 
 /** Filters by the hashes of the subscribed tags. The client compares the actual tags. */

@@ -1,9 +1,10 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.Command;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,9 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**

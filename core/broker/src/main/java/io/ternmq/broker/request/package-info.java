@@ -7,7 +7,7 @@
  * </pre>
  *
  * <p>A protocol adapter implements {@link io.ternmq.broker.request.Client} and
- * {@link io.ternmq.broker.request.Callback}, and maps error codes to its protocol's codes in one table.
+ * {@link io.ternmq.protocol.request.Callback}, and maps error codes to its protocol's codes in one table.
  */
 @NullMarked
 package io.ternmq.broker.request;

@@ -1,11 +1,11 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.AtomicProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.schedule.ScheduleStore;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param alongside records the tick as done, atomically with the message
  */
-record ScheduledMessage(ScheduleStore.TickMessage tick, AppendRule alongside) implements ProduceRequest {
+record ScheduledMessage(ScheduleStore.TickMessage tick, AppendRule alongside) implements AtomicProduceRequest {
 
     private static final int QUEUES_OF_NEW_TOPIC = 8;
 

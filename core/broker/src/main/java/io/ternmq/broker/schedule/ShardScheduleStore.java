@@ -1,21 +1,20 @@
 package io.ternmq.broker.schedule;
 
 import io.ternmq.admin.AdminException;
-import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.broker.admin.InternalProducer;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.schedule.Alarm;
 import io.ternmq.schedule.ScheduleDefinition;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 import java.util.HashMap;
@@ -140,7 +139,7 @@ public final class ShardScheduleStore implements ScheduleStore {
             if (rejection.detail().startsWith(TickDone.REPEATED)) {
                 return false;
             }
-            throw AdminErrors.of(rejection);
+            throw rejection.toAdminException();
         }
     }
 }

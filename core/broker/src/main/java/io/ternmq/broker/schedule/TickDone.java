@@ -1,11 +1,11 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.SettingPut;
 
 /**

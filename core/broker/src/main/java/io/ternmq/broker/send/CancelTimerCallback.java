@@ -1,9 +1,12 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.timer.TimerKey;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,6 @@ final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
 
     @Override
     public void onSuccess(Integer cancelledCount) {
-        message.appended(0, 0);
         answer.onSuccess(this);
     }
 
@@ -44,8 +46,23 @@ final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
     }
 
     @Override
-    public EncodedMessage message(int i) {
-        return message;
+    public long offset(int i) {
+        return 0;
+    }
+
+    @Override
+    public long position(int i) {
+        return 0;
+    }
+
+    @Override
+    public DirectBuffer buffer(int i) {
+        return message.buffer();
+    }
+
+    @Override
+    public MessageRecord record(int i, MessageRecord view) {
+        return message.wrap(view);
     }
 
     @Override
@@ -64,7 +81,7 @@ final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
     }
 
     @Override
-    public @Nullable TimerKey timer() {
+    public @Nullable String recallHandle(String brokerName) {
         return null;
     }
 }

@@ -8,10 +8,11 @@ import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordTemplate;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.MessageId;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ final class RecordWriter {
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
         producerGroup = produceRequest.producerGroup();
-        alongside = produceRequest.alongside();
+        alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
         if (template != null) {
             template.clear();
         }

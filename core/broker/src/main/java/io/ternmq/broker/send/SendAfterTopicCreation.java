@@ -1,9 +1,11 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 
 /** Resumes a send once its topic has been auto-created. */
 final class SendAfterTopicCreation implements Callback<Topic> {

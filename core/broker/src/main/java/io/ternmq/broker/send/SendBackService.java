@@ -1,21 +1,21 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.retry.SendBackCopier;
 

@@ -3,15 +3,21 @@ package io.ternmq.broker.send;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.record.DeduplicationEntry;
+import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends messages to one queue and completes the sender's callback. */
@@ -125,7 +131,34 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     }
 
     @Override
-    public @Nullable TimerKey timer() {
+    public long offset(int i) {
+        return message(i).queueOffset();
+    }
+
+    @Override
+    public long position(int i) {
+        return message(i).position();
+    }
+
+    @Override
+    public DirectBuffer buffer(int i) {
+        return message(i).buffer();
+    }
+
+    @Override
+    public MessageRecord record(int i, MessageRecord view) {
+        return message(i).wrap(view);
+    }
+
+    @Override
+    public @Nullable String recallHandle(String brokerName) {
+        TimerKey key = storedTimer();
+        return key == null || key.uniqueKey().isEmpty() || Names.isRetryTopic(key.topic())
+                ? null
+                : new RecallHandle(brokerName, key).encode();
+    }
+
+    private @Nullable TimerKey storedTimer() {
         DeduplicationEntry first = firstOf(0);
         if (timer == null || first == null) {
             return timer;

@@ -6,7 +6,7 @@
  * </pre>
  *
  * <p>Start at {@link io.ternmq.broker.send.ProduceService}. An adapter describes its messages with a
- * {@link io.ternmq.broker.send.ProduceRequest} and receives the outcome through a {@link io.ternmq.broker.send.ProduceCallback}.
+ * {@link io.ternmq.protocol.send.ProduceRequest} and receives the outcome through a {@link io.ternmq.protocol.send.ProduceCallback}.
  */
 @NullMarked
 package io.ternmq.broker.send;

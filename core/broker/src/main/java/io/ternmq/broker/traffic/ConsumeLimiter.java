@@ -1,5 +1,7 @@
 package io.ternmq.broker.traffic;
 
+import io.ternmq.protocol.limit.Throttle;
+
 /**
  * The rate limits that apply to one consumer.
  *

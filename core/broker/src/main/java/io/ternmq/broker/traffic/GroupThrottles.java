@@ -1,8 +1,10 @@
 package io.ternmq.broker.traffic;
 
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.limit.Throttle;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
-import io.ternmq.shard.catalog.Rate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.concurrent.EpochClock;

@@ -1,7 +1,7 @@
 package io.ternmq.broker.traffic;
 
 import io.ternmq.protocol.attribute.MessageType;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import org.junit.jupiter.api.Test;
 
 class LoginThrottleTest {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.common.Jobs;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

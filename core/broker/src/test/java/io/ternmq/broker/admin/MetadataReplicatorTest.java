@@ -2,13 +2,13 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;

@@ -2,9 +2,12 @@ package io.ternmq.broker.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.log.TurnedClock;
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.Member;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,11 @@ package io.ternmq.broker.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.limit.Throttle;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
-import io.ternmq.shard.catalog.Rate;
 import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.Map;
 import net.jqwik.api.ForAll;

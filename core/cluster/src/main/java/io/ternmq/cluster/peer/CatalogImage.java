@@ -1,9 +1,9 @@
 package io.ternmq.cluster.peer;
 
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordInput;

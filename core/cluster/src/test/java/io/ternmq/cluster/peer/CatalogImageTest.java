@@ -2,9 +2,9 @@ package io.ternmq.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogEnd;
 import io.ternmq.log.TurnedClock;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.SteppedShard;
 import io.ternmq.shard.SteppedShard.Fate;
 import io.ternmq.shard.SteppedShard.Send;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;

@@ -3,10 +3,10 @@ package io.ternmq.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.TurnedClock;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.SteppedShard;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;

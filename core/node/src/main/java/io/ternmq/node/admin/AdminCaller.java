@@ -1,6 +1,6 @@
 package io.ternmq.node.admin;
 
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 
 /**

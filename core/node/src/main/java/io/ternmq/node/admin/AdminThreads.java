@@ -1,10 +1,9 @@
 package io.ternmq.node.admin;
 
 import io.ternmq.admin.AdminException;
-import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.protocol.message.MalformedMessageException;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,7 +48,7 @@ public final class AdminThreads implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException full) {
-            result.completeExceptionally(AdminErrors.of(RejectedException.busy()));
+            result.completeExceptionally(RejectedException.busy().toAdminException());
         }
         return result;
     }
@@ -60,7 +59,7 @@ public final class AdminThreads implements AutoCloseable {
             return rejection;
         }
         if (failure instanceof RejectedException rejection) {
-            return AdminErrors.of(rejection);
+            return rejection.toAdminException();
         }
         if (failure instanceof IllegalArgumentException || failure instanceof MalformedMessageException) {
             return AdminException.invalid(String.valueOf(failure.getMessage()));

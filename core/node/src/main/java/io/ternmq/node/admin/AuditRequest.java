@@ -4,13 +4,14 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Audited;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.admin.AuditText;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.Callback;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +82,11 @@ public record AuditRequest(String action, String subject, String who, Map<String
     public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
         client.principal().requireAdmin();
         shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> appendTo(shard));
+    }
+
+    /** Returns the entry as it is stored. */
+    public byte[] line(long nowMs) {
+        return AuditText.line(nowMs, who, action, subject, details);
     }
 
     boolean appendTo(LocalShard shard) {

@@ -4,13 +4,13 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
-import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import java.io.IOException;
 import java.util.HashMap;
@@ -89,7 +89,7 @@ final class LogPins implements AutoCloseable {
                         .map(base -> new Base(base.position(), base.startPosition(), base.timeMs(), base.bytes()))
                         .toList(),
                 Objects.requireNonNullElse(
-                        SecretKeys.fingerprintInUse(shard.broker().catalog()), ""));
+                        Authentication.keyFingerprintInUse(shard.broker().catalog()), ""));
     }
 
     private synchronized long add(LogPin log) {

@@ -1,7 +1,7 @@
 package io.ternmq.node.backup;
 
 import io.ternmq.admin.BackupAdmin.BackupSummary;
-import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.account.Authentication;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogAssembler;
@@ -14,12 +14,12 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.node.backup.BackupManifest.ShardImage;
 import io.ternmq.node.backup.BackupManifest.StoredBase;
 import io.ternmq.protocol.BufferAccess;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.RetentionHold;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.catalog.SettingKey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +122,8 @@ public final class Restore {
 
     /** Returns whether the backup's secrets were encrypted with this key, or it has none. */
     public boolean fits(byte[] key) {
-        return manifest.keyFingerprint().isEmpty() || manifest.keyFingerprint().equals(SecretKeys.fingerprint(key));
+        return manifest.keyFingerprint().isEmpty()
+                || manifest.keyFingerprint().equals(Authentication.keyFingerprint(key));
     }
 
     /**

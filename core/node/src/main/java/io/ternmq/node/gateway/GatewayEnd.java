@@ -2,13 +2,13 @@ package io.ternmq.node.gateway;
 
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.net.ConnectException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -1,15 +1,15 @@
 package io.ternmq.node.gateway;
 
 import io.ternmq.broker.core.FollowerReads;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogReader;
-import io.ternmq.log.RecordSink;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;

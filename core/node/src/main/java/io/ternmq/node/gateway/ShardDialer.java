@@ -3,16 +3,16 @@ package io.ternmq.node.gateway;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.log.RecordSink;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.DetachedCaller;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.timer.RecallHandle;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -110,7 +110,7 @@ public final class ShardDialer {
         return node.router().shard(shard).catalog().topic(topic) != null;
     }
 
-    public Authentication authentication() {
+    public Authenticator authentication() {
         return node.authentication();
     }
 

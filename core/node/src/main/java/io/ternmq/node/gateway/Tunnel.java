@@ -1,17 +1,17 @@
 package io.ternmq.node.gateway;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

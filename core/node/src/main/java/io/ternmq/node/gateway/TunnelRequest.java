@@ -1,9 +1,9 @@
 package io.ternmq.node.gateway;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 
 /** The requests of a {@link Tunnel} to the metadata shard's leader. */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -1,11 +1,11 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.receive.ReceiveOutcome;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 
 /** Waits until a shard has a message for the group, without leasing it. The result is whether it has one. */
 record AwaitDeliverable(LeaseQuery query, long waitMs) implements ShardRequest<Boolean> {

@@ -1,13 +1,13 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import java.util.List;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +44,23 @@ final class ForwardedSend implements Callback<Sent> {
         }
 
         @Override
-        public EncodedMessage message(int i) {
-            EncodedMessage empty = new EncodedMessage(new UnsafeBuffer(0, 0), 0, 0, 0);
-            empty.appended(receipts.get(i).offset(), -1);
-            return empty;
+        public long offset(int i) {
+            return receipts.get(i).offset();
+        }
+
+        @Override
+        public long position(int i) {
+            return -1;
+        }
+
+        @Override
+        public DirectBuffer buffer(int i) {
+            return new UnsafeBuffer(0, 0);
+        }
+
+        @Override
+        public MessageRecord record(int i, MessageRecord view) {
+            throw new IllegalStateException("the record is in another shard");
         }
 
         @Override
@@ -63,11 +76,6 @@ final class ForwardedSend implements Callback<Sent> {
         @Override
         public int uniqueKeyLength() {
             return 0;
-        }
-
-        @Override
-        public @Nullable TimerKey timer() {
-            return null;
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseHandle;
 
 /**
  * Identifies the lease of one message.

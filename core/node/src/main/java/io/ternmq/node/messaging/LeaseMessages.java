@@ -1,17 +1,17 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.broker.core.IgnoredOutcome;
-import io.ternmq.broker.receive.ReceiveCollector;
-import io.ternmq.broker.receive.ReceiveOutcome;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.ReceiveCollector;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.lease.Leases;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.pubsub.MqttRecords;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Receive} in the form that is sent to a shard's leader. */

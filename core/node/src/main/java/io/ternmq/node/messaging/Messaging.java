@@ -1,16 +1,16 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.RoundRobin;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

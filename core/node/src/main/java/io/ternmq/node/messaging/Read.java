@@ -1,7 +1,7 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.protocol.member.TopicSubscription;
 
 /**
  * The parameters of a client's read by offset. The client's {@link Profile} supplies the limits and the remaining

@@ -1,7 +1,7 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.Renewal;
 import java.util.function.BooleanSupplier;

@@ -1,9 +1,8 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.protocol.send.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,12 +24,11 @@ public record Sent(String broker, List<Receipt> receipts) {
         List<Receipt> receipts = new ArrayList<>(stored.count());
         String recallHandle = stored.recallHandle(broker);
         for (int i = 0; i < stored.count(); i++) {
-            EncodedMessage message = stored.message(i);
-            record.wrap(message.buffer(), message.index(), message.length());
+
             receipts.add(new Receipt(
-                    Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
+                    Objects.requireNonNullElse(stored.record(i, record).property(PropertyNames.UNIQUE_KEY), ""),
                     stored.queueId(i),
-                    message.queueOffset(),
+                    stored.offset(i),
                     recallHandle));
         }
         return new Sent(broker, receipts);

@@ -1,12 +1,12 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
 import org.jspecify.annotations.Nullable;
 
 /** @param member stays listed in the lease's group for another minute; may be null */

@@ -1,12 +1,12 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;

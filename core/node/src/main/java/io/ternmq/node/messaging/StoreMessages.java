@@ -1,17 +1,17 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.ProduceRequest;
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.StoredMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 

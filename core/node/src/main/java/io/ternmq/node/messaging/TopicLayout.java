@@ -1,11 +1,11 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 

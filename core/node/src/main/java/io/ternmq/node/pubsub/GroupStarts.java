@@ -1,11 +1,11 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.RejectedException;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;

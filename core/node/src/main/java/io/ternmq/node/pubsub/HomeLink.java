@@ -1,13 +1,13 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

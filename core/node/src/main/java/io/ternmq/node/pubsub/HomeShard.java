@@ -1,19 +1,21 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.admin.MetadataReplicator;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.CleanupPolicy;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -21,8 +23,6 @@ import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import java.util.LinkedHashMap;
@@ -306,8 +306,7 @@ final class HomeShard {
 
         @Override
         public void onSuccess(StoredMessages stored) {
-            callback.onSuccess(
-                    new HomeChange.HomeResult(false, stored.message(0).position(), retained));
+            callback.onSuccess(new HomeChange.HomeResult(false, stored.position(0), retained));
         }
 
         @Override

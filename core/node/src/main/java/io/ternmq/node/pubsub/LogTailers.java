@@ -1,12 +1,12 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

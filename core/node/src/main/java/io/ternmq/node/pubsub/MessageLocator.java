@@ -1,9 +1,9 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.tail.FoundRecord;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -1,11 +1,11 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import org.jspecify.annotations.Nullable;
 
 /** Maps log records to MQTT topic names, whichever protocol produced them. */

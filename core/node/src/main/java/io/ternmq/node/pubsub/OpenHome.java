@@ -1,9 +1,9 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 
 /**
  * Opens a new epoch in a shard, so that the shard rejects all writes of older epochs. The result is the shard's epoch

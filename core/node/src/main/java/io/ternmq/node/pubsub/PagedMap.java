@@ -2,11 +2,11 @@ package io.ternmq.node.pubsub;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Readers;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.node.Cancellable;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.tail.LogTail;
 import java.util.List;
 import java.util.function.BooleanSupplier;

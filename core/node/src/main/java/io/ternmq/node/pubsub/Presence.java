@@ -1,11 +1,11 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.Pollers;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
 
 /** Lists clients as members of groups, for admin views and alerts. */
 public final class Presence {

@@ -1,13 +1,13 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.memory.MemoryAccount;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;

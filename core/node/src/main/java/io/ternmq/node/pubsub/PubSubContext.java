@@ -1,6 +1,5 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.CreationRules;
@@ -9,13 +8,14 @@ import io.ternmq.broker.core.Readers;
 import io.ternmq.broker.core.RemoteReaders;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.memory.MemoryAccount;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**

@@ -1,8 +1,8 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.request.Callback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

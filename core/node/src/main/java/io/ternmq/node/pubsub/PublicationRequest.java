@@ -1,12 +1,12 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.AtomicProduceRequest;
 import io.ternmq.broker.send.UniqueKeys;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A publication, or several that differ only in their payloads, as a send to one shard. All messages of one name go to
  * the same queue, which keeps their order.
  */
-final class PublicationRequest implements ProduceRequest {
+final class PublicationRequest implements AtomicProduceRequest {
     /**
      * The queue count of an auto-created topic. Enough for consumers of other protocols to share the load, yet cheap
      * if every device has its own topic.

@@ -1,14 +1,14 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.MetadataReplicator;
-import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

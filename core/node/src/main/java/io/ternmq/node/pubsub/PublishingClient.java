@@ -1,10 +1,10 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.Command;
 

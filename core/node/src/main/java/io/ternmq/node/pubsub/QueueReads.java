@@ -1,19 +1,19 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.OffsetReadRequest;
-import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.broker.receive.ResponseCollector;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.log.LogReader;
-import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.FormerPosition;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.QueueWatch;
 import java.util.ArrayList;

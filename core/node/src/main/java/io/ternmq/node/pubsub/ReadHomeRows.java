@@ -1,11 +1,11 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.command.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TopicSelection;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 
 /**
  * Creates a group in a shard. In each queue of the topic where the group has no offset yet, sets the offset that

@@ -1,13 +1,13 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.broker.receive.ResponseCollector;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.RejectedException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

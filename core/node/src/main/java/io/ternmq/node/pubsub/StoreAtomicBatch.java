@@ -1,14 +1,14 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 
 /** Stores an atomic batch without an accompanying message. */
 final class StoreAtomicBatch extends Command {

@@ -1,9 +1,9 @@
 package io.ternmq.node.pubsub;
 
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 
 /** @param sequence counts the writes of the epoch from 0 */
 record WriteHome(long epoch, long sequence, HomeChange change) implements ShardRequest<HomeChange.HomeResult> {

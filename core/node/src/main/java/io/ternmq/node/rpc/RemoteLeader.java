@@ -1,14 +1,14 @@
 package io.ternmq.node.rpc;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardLeader;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.net.FrameStream;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

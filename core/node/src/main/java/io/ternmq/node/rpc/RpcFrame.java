@@ -4,7 +4,7 @@ import io.ternmq.broker.account.ForwardedLogin;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.FrameStream;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 
 /** The frames of the inter-node RPC, encoded by {@link RecordCodec}. Their names and components are the wire format. */
 @SuppressWarnings("ArrayRecordComponent") // frames are never compared

@@ -1,15 +1,15 @@
 package io.ternmq.node.rpc;
 
 import io.ternmq.broker.account.ForwardedLogin;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.net.FrameStream;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Objects;

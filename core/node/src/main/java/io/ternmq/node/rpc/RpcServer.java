@@ -1,8 +1,8 @@
 package io.ternmq.node.rpc;
 
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.net.FrameStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,8 +1,5 @@
 package io.ternmq.node.rpc;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Cancellable;
@@ -10,12 +7,15 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.FrameStream;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.ternmq.node.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.protocol.member.TopicSubscription;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

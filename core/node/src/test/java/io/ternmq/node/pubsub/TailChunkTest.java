@@ -2,11 +2,11 @@ package io.ternmq.node.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.memory.MemoryUse;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;

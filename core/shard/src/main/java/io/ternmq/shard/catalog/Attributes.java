@@ -4,6 +4,7 @@ import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.naming.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.naming.SettingKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

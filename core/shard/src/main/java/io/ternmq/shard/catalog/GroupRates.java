@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.limit.Rate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,7 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.naming.SettingKey;
+
 /**
  * Maps ordering keys to shards and queues, using one of two mappings. The unified mapping is the same as that of the
  * Java API's default queue selector: it hashes a key over the queues of all shards, with the shards sorted by broker

@@ -1,6 +1,7 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 
 /**
@@ -16,7 +17,7 @@ import java.util.Map;
 public record TopicConfig(
         String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
     /** RocketMQ's limit for a topic's name. */
-    public static final int NAME_CHARS_MAX = 127;
+    public static final int NAME_CHARS_MAX = Names.TOPIC_CHARS_MAX;
 
     public static final int QUEUES_MAX = 65_535;
 

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

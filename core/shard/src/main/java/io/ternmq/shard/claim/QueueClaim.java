@@ -1,5 +1,6 @@
 package io.ternmq.shard.claim;
 
+import io.ternmq.protocol.member.Connection;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.ternmq.shard.claim;
 
+import io.ternmq.protocol.member.Connection;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;

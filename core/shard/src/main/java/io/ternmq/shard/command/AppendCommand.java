@@ -1,6 +1,7 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.request.ErrorCode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

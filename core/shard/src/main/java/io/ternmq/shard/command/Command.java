@@ -1,5 +1,7 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** A request to a shard. Any thread may create it and submit it once; it then belongs to the shard thread. */

@@ -1,8 +1,10 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.log.CommandLimits;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;

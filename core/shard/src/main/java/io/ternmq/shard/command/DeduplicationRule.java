@@ -1,10 +1,11 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.FirstSendNoted;
 import io.ternmq.shard.record.MessageId;

@@ -52,6 +52,11 @@ public final class EncodedMessage {
         return length;
     }
 
+    /** Points the view at the record, and returns it. */
+    public MessageRecord wrap(MessageRecord view) {
+        return view.wrap(buffer, index, length);
+    }
+
     /** Returns the tag hash, or 0 if there is no tag. */
     public int tagHash() {
         return tagHash;

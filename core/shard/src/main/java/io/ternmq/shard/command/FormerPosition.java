@@ -2,11 +2,11 @@ package io.ternmq.shard.command;
 
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;

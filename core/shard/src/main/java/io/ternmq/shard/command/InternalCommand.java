@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.request.ErrorCode;
 import java.util.function.Consumer;
 
 /** A command that the shard issues itself and that needs no response. */

@@ -1,5 +1,7 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.request.ErrorCode;
+
 /**
  * The callback of a command. Exactly one method is called, once, on the shard thread. It must return quickly and must
  * not throw.

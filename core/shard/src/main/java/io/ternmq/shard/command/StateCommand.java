@@ -1,5 +1,7 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,16 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Attributes;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Partitioner;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.HalfMessage;

@@ -3,7 +3,7 @@ package io.ternmq.shard.copy;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

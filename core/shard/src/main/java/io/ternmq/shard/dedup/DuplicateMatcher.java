@@ -1,8 +1,8 @@
 package io.ternmq.shard.dedup;
 
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.MessageId;

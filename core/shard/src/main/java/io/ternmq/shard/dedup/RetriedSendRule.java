@@ -1,6 +1,6 @@
 package io.ternmq.shard.dedup;
 
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;

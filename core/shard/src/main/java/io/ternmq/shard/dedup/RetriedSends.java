@@ -2,8 +2,8 @@ package io.ternmq.shard.dedup;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.DeduplicationEntry;

@@ -1,6 +1,6 @@
 package io.ternmq.shard.dedup;
 
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.member.Connection;
 import java.util.IdentityHashMap;
 import java.util.function.IntSupplier;
 import org.agrona.collections.Int2ObjectHashMap;

@@ -41,7 +41,7 @@ public final class DelayLevels {
         return Math.min(level, LEVEL_MAX);
     }
 
-    /** Returns the queue of {@link io.ternmq.shard.catalog.Names#SCHEDULE_TOPIC} that holds a level's messages. */
+    /** Returns the queue of {@link io.ternmq.protocol.naming.Names#SCHEDULE_TOPIC} that holds a level's messages. */
     public static int queueId(int level) {
         return level - 1;
     }

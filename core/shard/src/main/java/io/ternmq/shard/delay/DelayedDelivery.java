@@ -2,7 +2,7 @@ package io.ternmq.shard.delay;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;

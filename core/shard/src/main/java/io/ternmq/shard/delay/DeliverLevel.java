@@ -1,8 +1,8 @@
 package io.ternmq.shard.delay;
 
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.DelayCursorMoved;
 
 /** Delivers one level's due messages and advances its cursor atomically. */

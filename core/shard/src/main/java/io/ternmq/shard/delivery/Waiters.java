@@ -1,8 +1,8 @@
 package io.ternmq.shard.delivery;
 
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.shard.command.Decision;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public abstract class AcquireLeases extends LeasePoll {
         return options;
     }
 
-    /** Returns the leased messages by queue; empty unless the result is {@link Result#FOUND}. */
+    /** Returns the leased messages by queue; empty unless the result is {@code FOUND}. */
     public final List<LeasedMessages> leased() {
         return leased;
     }

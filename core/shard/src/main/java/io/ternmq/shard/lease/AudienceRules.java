@@ -1,6 +1,6 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

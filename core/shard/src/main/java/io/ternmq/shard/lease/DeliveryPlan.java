@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.receive.LeasedMessages;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.LongArrayList;

@@ -1,6 +1,6 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.lease.Lane.LaneKey;
 import io.ternmq.shard.state.Settings;

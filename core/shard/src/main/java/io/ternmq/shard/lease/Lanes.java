@@ -1,6 +1,6 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.lease.Lane.LaneKey;

@@ -1,8 +1,9 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.state.ShardState;
 import java.util.function.IntPredicate;
@@ -14,14 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class LeasePoll extends Command implements Deadlines.Timed {
     public static final int ANY_QUEUE = -1;
-
-    public enum Result {
-        FOUND,
-        /** No message arrived before the deadline. */
-        NOTHING,
-        /** Too many requests are already waiting. */
-        TOO_MANY_WAIT
-    }
 
     /**
      * The request parameters.
@@ -68,7 +61,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
     private long timerId = Deadlines.NONE;
     private boolean expired;
     private boolean hasWaited;
-    private Result result = Result.NOTHING;
+    private ReceiveOutcome.Kind result = ReceiveOutcome.Kind.NOTHING;
 
     LeasePoll(Leases leases, Request request) {
         this.leases = leases;
@@ -87,7 +80,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
     }
 
     /** Returns the result, valid after completion. */
-    public final Result result() {
+    public final ReceiveOutcome.Kind result() {
         return result;
     }
 
@@ -102,7 +95,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         leases.waits().expire(this);
     }
 
-    final void end(Result newResult) {
+    final void end(ReceiveOutcome.Kind newResult) {
         result = newResult;
     }
 

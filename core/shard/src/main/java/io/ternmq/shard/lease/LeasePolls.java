@@ -1,11 +1,12 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.ReceiveOutcome;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.delivery.Deadlines;
-import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -138,11 +139,11 @@ final class LeasePolls {
             return;
         }
         if (!wait.join(lanes, decision.nowMs())) {
-            wait.end(LeasePoll.Result.TOO_MANY_WAIT);
+            wait.end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
             return;
         }
         if (stopped || wait.hasLeft()) {
-            wait.end(LeasePoll.Result.NOTHING);
+            wait.end(ReceiveOutcome.Kind.NOTHING);
             return;
         }
         if (!decision.admitsRecords(wait, Decision.RECORDS_BYTES)) {
@@ -153,7 +154,7 @@ final class LeasePolls {
                 topics.getOrAdd(wait.request().group(), wait.request().topic());
         topic.onRequest(decision.nowMs());
         if (wait.tryReceive(topic, selector, decision)) {
-            wait.end(LeasePoll.Result.FOUND);
+            wait.end(ReceiveOutcome.Kind.FOUND);
         } else if (wait.mayWait(decision.nowMs())) {
             await(wait, topic, decision);
         }
@@ -161,7 +162,7 @@ final class LeasePolls {
 
     private void await(LeasePoll wait, TopicLeases topic, Decision decision) {
         if (waitingCount >= WAITING_MAX) {
-            wait.end(LeasePoll.Result.TOO_MANY_WAIT);
+            wait.end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
             return;
         }
         if (!wait.hasWaited() && !decision.memory().hasCapacity(MemoryUse.WAITING, wait.heapBytes())) {

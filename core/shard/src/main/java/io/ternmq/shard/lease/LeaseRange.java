@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.shard.delivery.Deadlines;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,15 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupDeleted;
@@ -84,7 +87,7 @@ final class LeaseTopics {
      * Checks the memory needed for queues that the group does not lease yet, and limits how much the request may
      * receive.
      *
-     * @throws io.ternmq.shard.command.RejectedException if the memory budget is exceeded
+     * @throws io.ternmq.protocol.request.RejectedException if the memory budget is exceeded
      */
     void admit(LeasePoll.Request request, Decision decision) {
         TopicLeases known = get(request.group(), request.topic());

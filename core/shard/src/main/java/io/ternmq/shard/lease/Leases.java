@@ -1,9 +1,13 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;

@@ -1,11 +1,12 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.claim.Connection;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.memory.MemoryUse;
 import java.util.stream.Stream;
 
 /**

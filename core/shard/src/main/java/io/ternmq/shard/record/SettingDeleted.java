@@ -1,6 +1,6 @@
 package io.ternmq.shard.record;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 
 /** Deletes a key-value setting. */
 public record SettingDeleted(SettingKey key) implements ControlRecord {

@@ -1,6 +1,6 @@
 package io.ternmq.shard.record;
 
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.protocol.naming.SettingKey;
 
 /** Sets a key-value setting. */
 public record SettingPut(SettingKey key, String value) implements ControlRecord {

@@ -1,13 +1,13 @@
 package io.ternmq.shard.retention;
 
 import io.ternmq.log.index.QueueIndex;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
 import java.util.ArrayList;

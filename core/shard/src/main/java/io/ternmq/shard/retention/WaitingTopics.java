@@ -1,6 +1,6 @@
 package io.ternmq.shard.retention;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.ShardState;
 import java.util.stream.IntStream;

@@ -1,7 +1,7 @@
 package io.ternmq.shard.retry;
 
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 
 /** Reads how often a message was delivered to a group before it was copied to its current queue. */
 public final class EarlierAttempts {

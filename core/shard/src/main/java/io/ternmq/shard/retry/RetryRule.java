@@ -1,7 +1,7 @@
 package io.ternmq.shard.retry;
 
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.delay.DelayLevels;
 
 /**

@@ -1,9 +1,9 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.DelayCursorMoved;

@@ -1,7 +1,7 @@
 package io.ternmq.shard.tail;
 
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
 
 /** Receives the messages found by a lookup. */
 @FunctionalInterface

@@ -1,8 +1,8 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 
 /** Advances the timing wheel's cursor to a later second, once all timers of the current second have fired. */
 final class AdvanceTimerWheel extends Command {

@@ -1,10 +1,10 @@
 package io.ternmq.shard.timer;
 
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.Timers;

@@ -1,6 +1,6 @@
 package io.ternmq.shard.timer;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;

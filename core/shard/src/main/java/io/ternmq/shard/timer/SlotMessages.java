@@ -4,8 +4,8 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.RecordSink;
 import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.RecordSink;
 
 /** Reads messages from timer slots. Shard thread only. */
 final class SlotMessages {

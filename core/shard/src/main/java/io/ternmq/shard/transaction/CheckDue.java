@@ -1,8 +1,8 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfMessage;

@@ -1,11 +1,11 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;

@@ -6,7 +6,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.HalfMessage;

@@ -2,7 +2,7 @@ package io.ternmq.shard.transaction;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogFailedException;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

@@ -1,11 +1,11 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.record.HalfPrepared;
 import io.ternmq.shard.state.HeapBytes;

@@ -2,6 +2,7 @@ package io.ternmq.shard.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package io.ternmq.shard.claim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.member.Connection;
 import org.junit.jupiter.api.Test;
 
 class QueueClaimTest {

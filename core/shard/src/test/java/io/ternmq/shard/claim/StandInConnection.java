@@ -1,5 +1,7 @@
 package io.ternmq.shard.claim;
 
+import io.ternmq.protocol.member.Connection;
+
 /** An open connection that ignores everything sent to it. */
 public class StandInConnection implements Connection {
     @Override

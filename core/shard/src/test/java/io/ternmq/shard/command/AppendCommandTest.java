@@ -9,6 +9,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.TopicPut;

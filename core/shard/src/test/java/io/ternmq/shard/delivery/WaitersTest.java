@@ -3,9 +3,9 @@ package io.ternmq.shard.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.ternmq.shard.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.ternmq.shard.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.CommittedOffset;

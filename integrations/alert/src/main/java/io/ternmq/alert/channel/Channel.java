@@ -2,8 +2,8 @@ package io.ternmq.alert.channel;
 
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.ChannelKind;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;

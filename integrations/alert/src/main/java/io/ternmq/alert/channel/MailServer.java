@@ -1,8 +1,8 @@
 package io.ternmq.alert.channel;
 
 import io.ternmq.admin.MailSecurity;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.MailSecurity;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import jakarta.mail.MessagingException;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;

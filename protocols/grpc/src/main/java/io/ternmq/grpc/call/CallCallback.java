@@ -1,7 +1,7 @@
 package io.ternmq.grpc.call;
 
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.function.Consumer;
 
 /**

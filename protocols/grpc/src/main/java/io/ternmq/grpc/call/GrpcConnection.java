@@ -3,10 +3,10 @@ package io.ternmq.grpc.call;
 import io.grpc.Attributes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.ClientThrottles;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -23,14 +23,14 @@ public final class GrpcConnection {
     private final ClientThrottles throttles;
     private final HostAddress peer;
     private final MemoryLimit.Share memory;
-    private final Authentication authentication;
+    private final Authenticator authentication;
 
     public GrpcConnection(
             Channel channel,
             CallLoop loop,
             ClientThrottles throttles,
             MemoryLimit.Share memory,
-            Authentication authentication) {
+            Authenticator authentication) {
         this.authentication = authentication;
         this.memory = memory;
         this.channel = channel;

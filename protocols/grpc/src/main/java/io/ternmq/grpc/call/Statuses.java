@@ -2,7 +2,7 @@ package io.ternmq.grpc.call;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 
 /** Builds response statuses that match those of RocketMQ's proxy. */
 public final class Statuses {

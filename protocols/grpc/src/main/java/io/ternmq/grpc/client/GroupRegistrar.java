@@ -3,8 +3,8 @@ package io.ternmq.grpc.client;
 import apache.rocketmq.v2.ClientType;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.ShardMessaging;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 
 /** Adds clients to groups and removes them, based on their settings and sends. Thread-safe. */
 final class GroupRegistrar {

@@ -6,12 +6,12 @@ import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.access.Principal;
 import java.util.Set;
 
 /** Handles client heartbeats and termination notices. */

@@ -3,8 +3,8 @@ package io.ternmq.grpc.convert;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.FilterExpression;
 import apache.rocketmq.v2.FilterType;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.protocol.member.TopicSubscription;
 
 /** Converts a client's filter expression to a subscription. */
 public final class FilterExpressions {

@@ -4,7 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Resource;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.node.messaging.TopicRoutes;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 
 /** Validates the topic and group names in requests. */
 public final class NameRules {

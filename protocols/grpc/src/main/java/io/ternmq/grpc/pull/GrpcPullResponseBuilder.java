@@ -4,15 +4,15 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.receive.ResponseMessages;
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.request.RejectedException;
 
 /** Builds a pull response: a status, any messages, and the next offset. */
 final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, OffsetReadResult> {

@@ -2,7 +2,6 @@ package io.ternmq.grpc.pull;
 
 import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.client.ClientSettingsResponse;
@@ -13,6 +12,7 @@ import io.ternmq.grpc.receive.ReceiveLimits;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.member.TopicSubscription;
 
 /** Handles pull requests, which read messages by offset. Callable from any event loop. */
 public final class PullHandler {

@@ -1,6 +1,6 @@
 package io.ternmq.grpc.receive;
 
-import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseHandle;
 import org.jspecify.annotations.Nullable;
 
 /**

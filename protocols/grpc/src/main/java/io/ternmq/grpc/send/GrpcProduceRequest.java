@@ -5,7 +5,6 @@ import apache.rocketmq.v2.Encoding;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.convert.PropertyConverter;
 import io.ternmq.grpc.convert.Times;
@@ -14,6 +13,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.send.ProduceRequest;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 

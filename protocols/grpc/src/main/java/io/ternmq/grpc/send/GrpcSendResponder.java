@@ -2,12 +2,12 @@ package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.TransactionId;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,7 +2,7 @@ package io.ternmq.grpc.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -11,7 +11,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -4,8 +4,6 @@ import io.ternmq.admin.Capability;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.http.auth.SessionCookies;
@@ -15,6 +13,8 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -28,7 +28,7 @@ public final class LoginResource {
     private final SessionCookies sessionCookies;
     private final HttpAuthenticator httpAuthenticator;
     private final @Nullable ServerToken serverToken;
-    private final Authentication authentication;
+    private final Authenticator authentication;
     private final List<Capability> capabilities;
 
     /** @param serverToken the server token; null if only local clients can connect */
@@ -36,7 +36,7 @@ public final class LoginResource {
             SessionCookies sessionCookies,
             HttpAuthenticator httpAuthenticator,
             @Nullable ServerToken serverToken,
-            Authentication authentication,
+            Authenticator authentication,
             Set<Capability> capabilities) {
         this.capabilities = capabilities.stream().sorted().toList();
         this.sessionCookies = sessionCookies;

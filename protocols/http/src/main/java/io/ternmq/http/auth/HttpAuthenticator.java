@@ -1,11 +1,11 @@
 package io.ternmq.http.auth;
 
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.http.call.CallerIdentity;
 import io.ternmq.http.call.Problem;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +19,11 @@ public final class HttpAuthenticator {
 
     private final @Nullable ServerToken serverToken;
     private final SessionCookies sessionCookies;
-    private final Authentication authentication;
+    private final Authenticator authentication;
 
     /** @param serverToken the server token; null if only local clients can connect */
     public HttpAuthenticator(
-            @Nullable ServerToken serverToken, SessionCookies sessionCookies, Authentication authentication) {
+            @Nullable ServerToken serverToken, SessionCookies sessionCookies, Authenticator authentication) {
         this.serverToken = serverToken;
         this.sessionCookies = sessionCookies;
         this.authentication = authentication;
@@ -38,7 +38,7 @@ public final class HttpAuthenticator {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.startsWith(BEARER)) {
             Principal principal = authenticateBearer(from, authorization);
-            return new CallerIdentity(() -> authentication.authorizer().current(principal), principal.name());
+            return new CallerIdentity(() -> authentication.current(principal), principal.name());
         }
         SessionCookies.Session session = sessionCookies.find(request);
         if (session == null) {
@@ -51,7 +51,7 @@ public final class HttpAuthenticator {
 
     private CallerIdentity user(String name) {
         Principal login = authentication.isRequired() ? authentication.currentPrincipal(name) : anonymous();
-        return new CallerIdentity(() -> authentication.authorizer().current(login), name);
+        return new CallerIdentity(() -> authentication.current(login), name);
     }
 
     /**

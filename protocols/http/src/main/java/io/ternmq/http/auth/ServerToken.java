@@ -1,15 +1,13 @@
 package io.ternmq.http.auth;
 
-import io.ternmq.log.storage.OwnerOnly;
+import io.ternmq.node.account.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Set;
 
 /**
  * The secret that remote callers must present. Stored in a file that only the server's OS user can read. Thread-safe.
@@ -47,11 +45,8 @@ public final class ServerToken {
             }
             return new ServerToken(stored);
         }
-        String generated = Base64.getUrlEncoder().withoutPadding().encodeToString(random());
-        Path unused = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
-        OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
-                .close();
-        Files.writeString(file, generated + System.lineSeparator(), StandardOpenOption.WRITE);
+        String generated = randomText();
+        SecretFiles.create(file, generated + System.lineSeparator());
         return new ServerToken(generated);
     }
 
@@ -60,6 +55,10 @@ public final class ServerToken {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return random;
+    }
+
+    public static String randomText() {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(random());
     }
 
     /** Compares the text with the token in constant time. */

@@ -3,7 +3,7 @@ package io.ternmq.http.call;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Principal;
 import java.util.function.Supplier;
 
 /**

@@ -1,9 +1,9 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -2,12 +2,12 @@ package io.ternmq.http.call;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.memory.MemoryAccount;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;

@@ -1,10 +1,10 @@
 package io.ternmq.http.call;
 
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.RejectedException;
 
 /**
  * Charges each request to the memory budget, from its first byte until its response. Thread-safe.

@@ -3,8 +3,7 @@ package io.ternmq.http.call;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.broker.admin.AdminErrors;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,7 +54,7 @@ public record Problem(
     }
 
     public static Problem of(RejectedException rejection) {
-        return of(AdminErrors.of(rejection));
+        return of(rejection.toAdminException());
     }
 
     public static Problem of(AdminException rejection) {

@@ -1,6 +1,6 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Principal;
 
 /** The minimum role for calling an operation. The broker additionally checks permissions on topics and groups. */
 public enum RequiredRole {

@@ -1,6 +1,6 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

@@ -1,7 +1,6 @@
 package io.ternmq.http.messaging;
 
 import io.netty.channel.Channel;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.call.HttpCallers;
@@ -10,7 +9,8 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.messaging.DirectSender;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;

@@ -3,13 +3,13 @@ package io.ternmq.http.messaging;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.remoting.FrameBody;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.send.ProduceRequest;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,16 +1,16 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.admin.MessageView;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.node.Caller;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
-import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -22,7 +22,7 @@ public interface HttpMessaging {
 
     int shardCount();
 
-    /** @throws io.ternmq.shard.command.RejectedException if no shard has that broker name */
+    /** @throws io.ternmq.protocol.request.RejectedException if no shard has that broker name */
     int shardNumber(String brokerName);
 
     void send(Caller caller, Send send, Callback<Sent> callback);

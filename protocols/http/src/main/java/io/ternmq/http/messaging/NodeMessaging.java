@@ -1,7 +1,5 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.Caller;
 import io.ternmq.node.messaging.Delivery;
 import io.ternmq.node.messaging.LeaseId;
@@ -11,6 +9,8 @@ import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
 
 /** The messaging of a server, a cluster node or an embedded queue. */
 public record NodeMessaging(Messaging shards) implements HttpMessaging {

@@ -1,10 +1,10 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
 

@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.message.PublishContent;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.memory.Charge;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.mqtt.session.SubscriptionService;
 import io.ternmq.node.pubsub.PubSub;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

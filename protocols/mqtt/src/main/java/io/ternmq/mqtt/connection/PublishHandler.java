@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.node.pubsub.PublicationBatch;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

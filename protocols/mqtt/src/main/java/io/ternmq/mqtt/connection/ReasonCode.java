@@ -1,6 +1,6 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 import java.util.Set;
 
 /** The reason codes of MQTT 5 (section 2.4). */

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.mqtt.TopicFilter;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

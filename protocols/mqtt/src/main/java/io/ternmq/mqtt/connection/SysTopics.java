@@ -1,15 +1,15 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.admin.Right;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.FilterTree;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

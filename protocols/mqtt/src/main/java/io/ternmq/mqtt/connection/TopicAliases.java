@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,17 +1,17 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

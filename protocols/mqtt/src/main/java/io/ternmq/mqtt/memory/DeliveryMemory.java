@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.memory;
 
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 
 /**
  * The memory held for subscribers: queued and unacknowledged deliveries, unsent bytes, and payloads being written.

@@ -1,7 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.LocalReads;
@@ -10,13 +8,15 @@ import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.StateStore;
 import io.ternmq.node.pubsub.TopicDirectory;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

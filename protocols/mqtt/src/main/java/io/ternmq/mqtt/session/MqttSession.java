@@ -1,6 +1,6 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Principal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
@@ -13,11 +10,14 @@ import io.ternmq.node.pubsub.LogTailers;
 import io.ternmq.node.pubsub.LoggingCallback;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.RetainedRef;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

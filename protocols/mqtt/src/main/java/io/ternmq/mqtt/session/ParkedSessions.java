@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.FilterSketch;
 import io.ternmq.mqtt.topic.FilterTree;
@@ -9,11 +8,12 @@ import io.ternmq.node.pubsub.LogTailers;
 import io.ternmq.node.pubsub.LoggingCallback;
 import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.StateStore;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,18 +1,18 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.Publication;
 import io.ternmq.node.pubsub.PublicationBatch;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

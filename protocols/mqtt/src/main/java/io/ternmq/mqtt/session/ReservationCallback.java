@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 
 /**
  * Releases a memory reservation when its request completes. The reservation accounts for the request's new data until

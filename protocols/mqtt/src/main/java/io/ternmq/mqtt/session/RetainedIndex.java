@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.RetainedRef;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

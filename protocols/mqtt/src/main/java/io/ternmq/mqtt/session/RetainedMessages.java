@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.pubsub.LoggingCallback;
 import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.node.pubsub.PagedMap;
@@ -8,6 +7,7 @@ import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.Publisher;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.request.Callback;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

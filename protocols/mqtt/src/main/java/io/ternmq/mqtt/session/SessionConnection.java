@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.protocol.access.Principal;
 
 /** A client's connection as its session sees it. Confined to the MQTT event loop. */
 public interface SessionConnection {

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 
 /**
  * The services shared by all sessions.

@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.admin.Page;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.pubsub.LocalReads;
 import io.ternmq.node.pubsub.PagedMap;
+import io.ternmq.protocol.request.Callback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.StateStore;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,11 +1,11 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.StateStore;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashSet;

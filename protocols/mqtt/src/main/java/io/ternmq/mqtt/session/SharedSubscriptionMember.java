@@ -1,7 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.node.messaging.Delivery;
@@ -14,8 +12,10 @@ import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.ReceivingCaller;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,14 +1,14 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TailListener;
 import io.ternmq.node.pubsub.TailSource;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

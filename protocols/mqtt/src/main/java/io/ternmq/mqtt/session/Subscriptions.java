@@ -2,9 +2,9 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.mqtt.topic.FilterTree;
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

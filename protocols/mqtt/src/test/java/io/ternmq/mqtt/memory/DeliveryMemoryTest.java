@@ -2,9 +2,9 @@ package io.ternmq.mqtt.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.limit.MemoryUse;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

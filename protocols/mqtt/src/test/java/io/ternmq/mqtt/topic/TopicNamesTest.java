@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitraries;

@@ -5,12 +5,12 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
 import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.AclBody;
 import io.ternmq.remoting.body.JsonArray;
 import io.ternmq.remoting.body.UserRow;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.body;
 
-import io.ternmq.broker.member.ConsumerKind.Fetch;
-import io.ternmq.broker.member.ConsumerKind.Sharing;
-import io.ternmq.broker.member.ConsumerKind.Start;
+import io.ternmq.protocol.member.ConsumerKind.Fetch;
+import io.ternmq.protocol.member.ConsumerKind.Sharing;
+import io.ternmq.protocol.member.ConsumerKind.Start;
 
 /**
  * Converts between a group's consume modes and RocketMQ's enum names. Non-Java clients send some of them as numbers.

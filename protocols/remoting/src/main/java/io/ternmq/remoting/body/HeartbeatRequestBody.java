@@ -2,9 +2,9 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

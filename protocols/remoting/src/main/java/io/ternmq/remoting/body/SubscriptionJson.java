@@ -1,8 +1,8 @@
 package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.io.IOException;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.protocol.member.Member;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;

@@ -1,13 +1,13 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.broker.request.Callback;
 import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
 

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.connection;
 
 import io.netty.channel.Channel;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,15 +1,15 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.BodyFormatException;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.util.Map;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ public final class Dispatcher {
     private final RateLimitedLog warnings;
     private final SignatureAuthenticator signatureAuthenticator;
 
-    public Dispatcher(Map<Integer, RemotingHandler> handlers, Authentication authentication, RateLimitedLog warnings) {
+    public Dispatcher(Map<Integer, RemotingHandler> handlers, Authenticator authentication, RateLimitedLog warnings) {
         this.signatureAuthenticator = new SignatureAuthenticator(authentication);
         this.handlers.putAll(handlers);
         this.warnings = warnings;

@@ -1,7 +1,7 @@
 package io.ternmq.remoting.connection;
 
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.protocol.request.ErrorCode;
 
 /** Maps the broker's error codes to RocketMQ response codes. */
 public final class RemotingErrorCodes {

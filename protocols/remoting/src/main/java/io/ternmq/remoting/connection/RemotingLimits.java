@@ -1,8 +1,8 @@
 package io.ternmq.remoting.connection;
 
 import io.netty.channel.WriteBufferWaterMark;
+import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.remoting.WireLimits;
-import io.ternmq.shard.catalog.Rate;
 
 /**
  * The limits of remoting connections.

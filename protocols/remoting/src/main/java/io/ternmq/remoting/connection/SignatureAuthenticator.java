@@ -1,10 +1,10 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.SignedContent;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class SignatureAuthenticator {
     private static final byte[] NONE = new byte[0];
 
-    private final Authentication authentication;
+    private final Authenticator authentication;
     private final SignedContent content = new SignedContent();
 
-    SignatureAuthenticator(Authentication authentication) {
+    SignatureAuthenticator(Authenticator authentication) {
         this.authentication = authentication;
     }
 

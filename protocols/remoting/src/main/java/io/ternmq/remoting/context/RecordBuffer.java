@@ -1,8 +1,8 @@
 package io.ternmq.remoting.context;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.CompactRecords;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.remoting.connection.RemotingConnection;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;

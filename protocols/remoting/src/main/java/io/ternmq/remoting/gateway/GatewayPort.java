@@ -1,7 +1,7 @@
 package io.ternmq.remoting.gateway;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.remoting.connection.AdmissionControl;
 
 /**

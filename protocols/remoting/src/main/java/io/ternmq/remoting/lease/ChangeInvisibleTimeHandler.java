@@ -1,14 +1,14 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.receive.Settlement;
 import io.ternmq.node.messaging.TopicRoutes;
+import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseStatus;
 
 /**
  * Changes a lease's deadline, either to extend the processing time or to schedule a retry.

@@ -1,9 +1,9 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
+import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;

@@ -1,7 +1,9 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.receive.Settlement;
 import io.ternmq.node.messaging.TopicRoutes;
+import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -9,8 +11,6 @@ import io.ternmq.remoting.body.BatchAcknowledgeBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.LeaseStatus;
 import java.util.ArrayList;
 import java.util.List;
 

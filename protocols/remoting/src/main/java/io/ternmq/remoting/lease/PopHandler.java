@@ -1,8 +1,8 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;

@@ -1,7 +1,7 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.remoting.ReceiptHandle;
-import io.ternmq.shard.lease.LeasedMessageSink;
 
 /**
  * The POP response fields from which clients build {@link ReceiptHandle}s. Each has one

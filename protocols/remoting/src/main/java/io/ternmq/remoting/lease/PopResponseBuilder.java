@@ -1,17 +1,17 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.receive.ReceiveCollector;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.ReceiveCollector;
+import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RecordBuffer;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.LeasedMessageSink;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 

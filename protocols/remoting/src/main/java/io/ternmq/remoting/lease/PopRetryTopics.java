@@ -1,7 +1,7 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.remoting.ReceiptHandle;
-import io.ternmq.shard.lease.LeaseHandle;
 
 /** Maps the POP retry topics that clients refer to onto the single retry topic that a group has in TernMQ. */
 final class PopRetryTopics {

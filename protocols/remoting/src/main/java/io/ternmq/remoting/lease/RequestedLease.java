@@ -1,11 +1,11 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.node.messaging.TopicRoutes;
+import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.lease.LeaseHandle;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 package io.ternmq.remoting.pull;
 
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.protocol.message.CompactRecords;
+import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RecordBuffer;
-import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a pull response: the records, and the next offset. */

@@ -1,11 +1,11 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.CompactRecords;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.PullRequest;

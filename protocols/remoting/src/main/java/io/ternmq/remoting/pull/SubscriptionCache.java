@@ -1,6 +1,6 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.send.StoredMessages;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 

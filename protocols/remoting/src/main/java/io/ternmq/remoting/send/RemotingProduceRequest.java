@@ -1,6 +1,5 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.BatchBody;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.SysFlag;
@@ -8,6 +7,7 @@ import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.SendRequest;
+import io.ternmq.protocol.send.ProduceRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.ternmq.remoting.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.broker.member.Member;
+import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.NameCache;

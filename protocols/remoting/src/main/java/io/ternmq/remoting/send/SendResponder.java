@@ -1,15 +1,15 @@
 package io.ternmq.remoting.send;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.command.RejectedException;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;

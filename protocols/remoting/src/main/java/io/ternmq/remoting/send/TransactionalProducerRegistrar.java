@@ -1,7 +1,7 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.broker.member.Member;
 import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.RemotingConnection;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.TopicAdmin;
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

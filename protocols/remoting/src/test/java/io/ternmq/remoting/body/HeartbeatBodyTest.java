@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.ConsumerKind;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,7 +10,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
@@ -21,6 +20,8 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
@@ -30,8 +31,6 @@ import io.ternmq.protocol.remoting.WireLimits;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Rate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -331,7 +330,7 @@ class RemotingConnectionHandlerTest {
                             exchange.connection().onSent(SENT_COUNT, 0, 0);
                             exchange.succeed();
                         }),
-                new Authentication(new Catalog(), clock),
+                new Authentication(key -> null, clock),
                 complaints);
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override

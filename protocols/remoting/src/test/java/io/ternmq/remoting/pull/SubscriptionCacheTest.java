@@ -2,7 +2,7 @@ package io.ternmq.remoting.pull;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.member.TopicSubscription;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionCacheTest {

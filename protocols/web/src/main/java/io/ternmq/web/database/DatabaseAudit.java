@@ -4,7 +4,6 @@ import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.AuditAdmin;
-import io.ternmq.broker.admin.AuditText;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.node.admin.AuditRequest;
@@ -27,8 +26,7 @@ final class DatabaseAudit {
 
     /** The audited change has already happened, so a failure is only logged. */
     void append(AuditRequest entry) {
-        byte[] line =
-                AuditText.line(engine.clock().millis(), entry.who(), entry.action(), entry.subject(), entry.details());
+        byte[] line = entry.line(engine.clock().millis());
         Message message = Message.to(AuditAdmin.TOPIC)
                 .tag(entry.action().replace(' ', '-'))
                 .body(line);

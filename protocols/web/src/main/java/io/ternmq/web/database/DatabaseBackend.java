@@ -4,24 +4,24 @@ import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.Alerts;
-import io.ternmq.broker.account.AccessMode;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.PasswordHashing;
-import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.broker.account.Secrets;
 import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpBackend;
+import io.ternmq.http.auth.ServerToken;
 import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.jdbc.state.SharedState;
+import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.node.admin.history.History;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.PasswordHashing;
+import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.request.RejectedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,19 +94,18 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         var settings = new DatabaseSettings(state, clock);
         settings.refresh();
         this.refreshedMs = clock.time();
-        var authentication = new Authentication(settings.catalog(), clock);
-        authentication.configure(options.access, options.keys, options.hashing);
+        var accounts = new DatabaseAccounts(settings, options.access, options.keys, options.hashing, clock);
         History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
         this.services = new DatabaseCallerAdmin.Services(
                 settings,
-                authentication,
-                new Alerts(options.name, settings, authentication, clock),
+                accounts,
+                new Alerts(options.name, settings, accounts.authentication(), clock),
                 new DatabaseAudit(engine),
                 new ProcessMetrics(options.directory),
                 history);
         this.memory = options.budget.openForNode(clock);
         this.members = new HttpMembers(engine, JdbcProvider.detachedLeases(engine), memory, clock);
-        this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, authentication.authorizer());
+        this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, accounts.authentication());
         if (history != null) {
             every(History.EVERY_MS, () -> history.sampleRates(engine.serverAdmin()));
         }
@@ -115,12 +114,12 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         every(Alerts.EVERY_MS, this::evaluateAlerts);
         every(
                 AdminGuard.LOGIN_REPORT_MS,
-                () -> AdminGuard.failedLogins(authentication).forEach(services.audit()::append));
+                () -> AdminGuard.failedLogins(accounts.authentication()).forEach(services.audit()::append));
     }
 
     /** Returns a random secret that the first server stores for all. */
     private static String sharedSecret(SharedState state, String name) {
-        return state.update("http", name, key -> key.or(() -> Optional.of(Secrets.random())))
+        return state.update("http", name, key -> key.or(() -> Optional.of(ServerToken.randomText())))
                 .orElseThrow();
     }
 
@@ -165,7 +164,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     }
 
     public HttpBackend http() {
-        return new HttpBackend(messaging, this, services.authentication(), memory, clock, clock, timer, sessionSecret);
+        return new HttpBackend(
+                messaging, this, services.accounts().authentication(), memory, clock, clock, timer, sessionSecret);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.web.database;
 
+import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Capability;
@@ -9,8 +10,7 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
-import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.admin.Accounts;
+import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.history.History;
@@ -33,7 +33,7 @@ final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
     /** @param history null if none is recorded */
     record Services(
             DatabaseSettings settings,
-            Authentication authentication,
+            DatabaseAccounts accounts,
             Alerts alerts,
             DatabaseAudit audit,
             Supplier<List<MetricsSnapshot.Family>> processMetrics,
@@ -71,8 +71,7 @@ final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
                     (Duration) arguments.get(3));
         }
         return switch (call.operation().area().getName()) {
-            case "accounts" ->
-                call.applyToArea(new Accounts(currentSettings(), services.authentication, caller.principal()));
+            case "accounts" -> call.applyToArea(currentAccounts());
             case "alerts" -> call.applyToArea(currentAlerts());
             case "audit" -> call.applyToArea(new AuditReader(database.messages()));
             case "definitions" -> call.applyToArea(new DefinitionsWithAlerts(database.definitions(), currentAlerts()));
@@ -80,9 +79,9 @@ final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
         };
     }
 
-    private DatabaseSettings currentSettings() {
+    private AccountAdmin currentAccounts() {
         services.settings.refresh();
-        return services.settings;
+        return services.accounts.admin(caller.principal());
     }
 
     private AlertOperations currentAlerts() {

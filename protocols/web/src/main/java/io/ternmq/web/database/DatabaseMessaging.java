@@ -4,11 +4,6 @@ import io.ternmq.Filter;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageView;
-import io.ternmq.broker.account.Authorizer;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -24,10 +19,15 @@ import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,18 +52,22 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     private final SignedLeases texts;
     private final HttpMembers members;
     private final DatabaseSettings settings;
-    private final Authorizer authorizer;
+    private final Authenticator authenticator;
     private final AdminThreads threads = new AdminThreads("tern-receive");
 
     DatabaseMessaging(
-            Engine engine, SignedLeases texts, HttpMembers members, DatabaseSettings settings, Authorizer authorizer) {
+            Engine engine,
+            SignedLeases texts,
+            HttpMembers members,
+            DatabaseSettings settings,
+            Authenticator authenticator) {
         this.engine = engine;
         this.leases = JdbcProvider.detachedLeases(engine);
         this.sends = new DatabaseSends(engine, leases.catalog());
         this.texts = texts;
         this.members = members;
         this.settings = settings;
-        this.authorizer = authorizer;
+        this.authenticator = authenticator;
     }
 
     @Override
@@ -157,7 +161,9 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         Deque<LeasedMessage> left = new ArrayDeque<>(leased);
         return threads.submit(() -> {
                     settings.refresh();
-                    authorizer.requireDeliver(login, take.subscription().topic(), take.group());
+                    authenticator
+                            .current(login)
+                            .requireReceive(take.subscription().topic(), take.group());
                     List<Leased> messages = new ArrayList<>();
                     for (long bytes = 0; !left.isEmpty() && !cancelled.isDone(); ) {
                         bytes += left.element().message().body().length;

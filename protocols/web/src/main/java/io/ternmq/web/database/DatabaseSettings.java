@@ -4,19 +4,20 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.broker.account.SettingStore;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.SharedState;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Users and alerts in the database, cached in memory. The data that {@link #change} edits is stored as one entry, so
  * that a compare-and-set updates it atomically across servers; every other setting has its own entry. Thread-safe; all
- * methods except {@link #catalog} and {@link #committed} block.
+ * methods except {@link #committed} block.
  */
 final class DatabaseSettings implements SettingStore {
 
@@ -40,7 +41,7 @@ final class DatabaseSettings implements SettingStore {
 
     private final SharedState state;
     private final EpochClock clock;
-    private final Catalog catalog = new Catalog();
+    private final Map<SettingKey, String> cached = new ConcurrentHashMap<>();
     private long stamp;
 
     DatabaseSettings(SharedState state, EpochClock clock) {
@@ -48,13 +49,9 @@ final class DatabaseSettings implements SettingStore {
         this.clock = clock;
     }
 
-    Catalog catalog() {
-        return catalog;
-    }
-
     @Override
     public Map<SettingKey, String> committed() {
-        return catalog.settings();
+        return Collections.unmodifiableMap(cached);
     }
 
     /** Brings the copy up to date, which takes one statement if nothing has changed. */
@@ -64,14 +61,8 @@ final class DatabaseSettings implements SettingStore {
             return;
         }
         Map<SettingKey, String> stored = EngineFailures.call(this::readAll);
-        stored.forEach((key, value) -> {
-            if (!value.equals(catalog.setting(key))) {
-                catalog.publishSetting(key, value);
-            }
-        });
-        committed().keySet().stream()
-                .filter(key -> !stored.containsKey(key))
-                .forEach(key -> catalog.publishSetting(key, null));
+        cached.putAll(stored);
+        cached.keySet().retainAll(stored.keySet());
         stamp = current;
     }
 

@@ -5,8 +5,7 @@ import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.Page;
-import io.ternmq.broker.admin.AdminErrors;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.request.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public record AuditReader(MessageAdmin messages) implements AuditAdmin {
                     .map(line ->
                             new Entry(line.stored(), new String(line.body(), StandardCharsets.UTF_8), line.broker()));
         } catch (RejectedException rejection) {
-            return emptyIfNotFound(AdminErrors.of(rejection));
+            return emptyIfNotFound(rejection.toAdminException());
         } catch (AdminException rejection) {
             return emptyIfNotFound(rejection);
         }

@@ -2,7 +2,7 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.SettingAdmin;
-import io.ternmq.broker.account.SettingStore;
+import io.ternmq.protocol.access.SettingStore;
 
 /** The settings of a node. A server provides this service, because only it knows them. */
 public interface NodeSettings {

@@ -8,7 +8,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

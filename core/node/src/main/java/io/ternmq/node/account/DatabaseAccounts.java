@@ -1,0 +1,32 @@
+package io.ternmq.node.account;
+
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.admin.Accounts;
+import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.PasswordHashing;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.access.SettingStore;
+import org.agrona.concurrent.EpochClock;
+
+/** The users of a queue in a database, under the same rules as the users of a server. Thread-safe. */
+public final class DatabaseAccounts {
+    private final SettingStore store;
+    private final Authentication authentication;
+
+    public DatabaseAccounts(
+            SettingStore store, AccessMode mode, SecretKeys keys, PasswordHashing hashing, EpochClock clock) {
+        this.store = store;
+        this.authentication = new Authentication(store.committed()::get, clock);
+        authentication.configure(mode, keys, hashing);
+    }
+
+    public Authentication authentication() {
+        return authentication;
+    }
+
+    public AccountAdmin admin(Principal caller) {
+        return new Accounts(store, authentication, caller);
+    }
+}

@@ -1,0 +1,5 @@
+/** Users outside a shard, and the files that hold secrets. */
+@NullMarked
+package io.ternmq.node.account;
+
+import org.jspecify.annotations.NullMarked;

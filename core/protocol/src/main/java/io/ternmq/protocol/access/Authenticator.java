@@ -1,0 +1,61 @@
+package io.ternmq.protocol.access;
+
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.function.Consumer;
+import javax.crypto.Mac;
+
+/**
+ * Authenticates clients. While authentication is not required, every client is {@link Principal#ANONYMOUS}, whatever
+ * credentials it presents. Committed changes to users apply from the next request. Thread-safe; only {@link #login} is
+ * slow.
+ */
+public interface Authenticator {
+    boolean isRequired();
+
+    /** Returns the principal of a client that presents no credentials. */
+    Principal anonymous();
+
+    /**
+     * Authenticates a client by a signature computed with the user's secret.
+     *
+     * @param from the client address
+     * @param name the user name, also called the access key
+     * @param signature an HMAC-SHA1
+     * @param content feeds the signed content into the MAC
+     * @throws RejectedException if the signature is wrong or the user does not exist
+     */
+    Principal signedBy(HostAddress from, String name, byte[] signature, Consumer<Mac> content);
+
+    /**
+     * Authenticates a person by password, or an application by its secret. May take 100 ms, so do not call it on an
+     * event loop.
+     *
+     * @throws RejectedException if the credentials are wrong
+     */
+    Principal login(HostAddress from, String name, String password);
+
+    /**
+     * Authenticates a client by token.
+     *
+     * @throws RejectedException if the token is unknown or expired
+     */
+    Principal byToken(HostAddress from, String token);
+
+    /**
+     * Returns the current principal of a previously authenticated user, such as the user of a console session;
+     * {@link Principal#UNAUTHENTICATED} if the user no longer exists.
+     */
+    Principal currentPrincipal(String name);
+
+    /**
+     * Returns the same login with its current rights.
+     *
+     * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
+     *     token was deleted or has expired, or if the login was anonymous and the server now requires one
+     */
+    Principal current(Principal login);
+
+    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
+    String credentialFingerprint(String name);
+}

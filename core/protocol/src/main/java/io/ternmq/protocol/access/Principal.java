@@ -1,0 +1,385 @@
+package io.ternmq.protocol.access;
+
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated caller and its permissions. The {@code require} methods throw if the permission is missing; a
+ * successful check costs one map lookup and no allocation. A group's retry and dead-letter topics are covered by the
+ * permissions on the group. Effectively immutable and thread-safe.
+ */
+public final class Principal {
+    /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
+    public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
+
+    /**
+     * Any network client while no login is required. May do everything until the server starts to require logins; see
+     * {@link Authenticator#current}.
+     */
+    public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
+
+    /** An unauthenticated client while authentication is required. Has no permissions. */
+    public static final Principal UNAUTHENTICATED = new Principal("", 0, Role.APPLICATION, List.of());
+
+    /** Permissions are cached for up to this many names, and computed on each call beyond that. */
+    private static final int CACHED_MAX = 4_096;
+
+    /** Cannot occur in a user name. */
+    private static final char IDENTITY_SEPARATOR = '/';
+
+    private final String name;
+    private final String identity;
+    private final @Nullable TokenLogin token;
+    private final Role role;
+    private final boolean mayUseAll;
+    private final List<Grant> grants;
+    private final MqttRights mqttRights;
+    private final Map<String, Integer> topicRights;
+    private final Map<String, Integer> groupRights;
+
+    /** The catalog key and the expiry of the token that a principal logged in with. */
+    public record TokenLogin(SettingKey key, long expiresMs) {}
+
+    public Principal(String name, long createdMs, Role role, List<Grant> grants) {
+        this.name = name;
+        this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
+        this.token = null;
+        this.topicRights = new ConcurrentHashMap<>();
+        this.groupRights = new ConcurrentHashMap<>();
+        this.role = role;
+        this.mayUseAll = role.includes(Role.OPERATOR);
+        this.grants = List.copyOf(grants);
+        this.mqttRights = new MqttRights(name, grants);
+    }
+
+    private Principal(Principal user, TokenLogin token) {
+        this.name = user.name;
+        this.identity = user.identity;
+        this.token = token;
+        this.topicRights = user.topicRights;
+        this.groupRights = user.groupRights;
+        this.role = user.role;
+        this.mayUseAll = user.mayUseAll;
+        this.grants = user.grants;
+        this.mqttRights = user.mqttRights;
+    }
+
+    /** Returns a principal for the same user that is valid only as long as the given token is valid. */
+    public Principal with(TokenLogin login) {
+        return new Principal(this, login);
+    }
+
+    public @Nullable TokenLogin token() {
+        return token;
+    }
+
+    /** Returns whether both were derived from the same version of an account. */
+    public boolean hasSameVersion(Principal other) {
+        return topicRights == other.topicRights;
+    }
+
+    /**
+     * Returns the text that identifies this user in stored state, such as a persistent session. A deleted user and a
+     * later user of the same name have different identities. Empty if this principal is not a user.
+     */
+    public String identity() {
+        return identity;
+    }
+
+    /** Returns whether this is the user of a stored {@link #identity()}, or of a bare user name. */
+    public boolean hasIdentity(String stored) {
+        return identity.equals(stored) || name.equals(stored);
+    }
+
+    /** Returns the user name in an {@link #identity()}. */
+    public static String nameOf(String identity) {
+        int separator = identity.indexOf(IDENTITY_SEPARATOR);
+        return separator < 0 ? identity : identity.substring(0, separator);
+    }
+
+    /** Returns the user name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #UNAUTHENTICATED}. */
+    public String name() {
+        return name;
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    public List<Grant> grants() {
+        return grants;
+    }
+
+    /** Returns whether the caller is authenticated, or authentication is not required. */
+    public boolean isAuthenticated() {
+        return this != UNAUTHENTICATED;
+    }
+
+    /** Returns whether the role allows sending to and receiving from every topic. */
+    public boolean mayUseAll() {
+        return mayUseAll;
+    }
+
+    // ---- messages
+
+    public void requireSend(String topic) {
+        if (!maySend(topic)) {
+            throw denied("send to the topic", topic);
+        }
+    }
+
+    public boolean maySend(String topic) {
+        return mayUseAll
+                || (isAuthenticated() && topic.equals(Names.TRACE_TOPIC)) // clients send traces there automatically
+                || mayUse(Right.SEND, topic);
+    }
+
+    /** Returns whether the role or any grant allows sending. */
+    public boolean maySendAnywhere() {
+        if (mayUseAll) {
+            return true;
+        }
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).kind() == Grant.Kind.TOPIC
+                    && grants.get(i).rights().contains(Right.SEND)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Requires permission to consume the topic as a member of the group. */
+    public void requireReceive(String topic, String group) {
+        if (!mayUseAll) {
+            requireReceive(group);
+            boolean isAdminRead = group.equals(Names.TOOLS_GROUP) && mayRead();
+            if (!isAdminRead && !mayUse(Right.RECEIVE, topic)) {
+                throw denied("receive from the topic", topic);
+            }
+        }
+    }
+
+    /** Returns whether the caller may read the topic without a consumer group. */
+    public boolean mayReceiveWithoutGroup(String topic) {
+        return mayUseAll || mayRead() || mayUse(Right.RECEIVE, topic);
+    }
+
+    /** Requires permission to be a member of the group. */
+    public void requireReceive(String group) {
+        if (!mayReceive(group)) {
+            throw denied("consume as a member of the group", group);
+        }
+    }
+
+    public boolean mayReceive(String group) {
+        return mayUseAll
+                || (isAuthenticated() && group.equals(Names.TOOLS_GROUP)) // used by clients that read without a group
+                || has(Right.RECEIVE, groupRights(group));
+    }
+
+    /** Sending to a retry topic needs only the group's receive right, because some clients nack a message that way. */
+    private boolean mayUse(Right right, String topic) {
+        if (Names.isRetryTopic(topic)) {
+            return has(Right.RECEIVE, groupRights(Names.groupOfRetryTopic(topic)));
+        }
+        if (Names.isDeadLetterTopic(topic)) {
+            return right == Right.RECEIVE
+                    && has(Right.RECEIVE, groupRights(topic.substring(Names.DEAD_LETTER_PREFIX.length())));
+        }
+        return has(right, topicRights(topic));
+    }
+
+    // ---- MQTT: needs a grant on either the broker topic or an MQTT topic filter
+
+    /** Requires permission to publish to an MQTT topic name that maps to the given broker topic. */
+    public void requirePublish(String topic, String mqttName, String clientId) {
+        if (!mayPublish(topic, mqttName, clientId)) {
+            throw denied("send to the topic '" + topic + "' or publish to", mqttName);
+        }
+    }
+
+    public boolean mayPublish(String topic, String mqttName, String clientId) {
+        return maySend(topic) || (hasMqttRight(Right.SEND, mqttName, clientId) && isOrdinary(topic));
+    }
+
+    /**
+     * Returns whether an MQTT client may receive a message of the broker topic.
+     *
+     * @param mqttName the message's MQTT topic name, or a filter, all of whose names must be permitted
+     */
+    public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
+        return mayReceiveWithoutGroup(topic) || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
+    }
+
+    /** Returns whether a grant on an MQTT topic filter covers the name. Ignores the role and all other grants. */
+    public boolean hasMqttRight(Right right, String mqttName, String clientId) {
+        return mqttRights.covers(right, mqttName, clientId);
+    }
+
+    /** Returns whether a grant on an MQTT topic filter permits receiving some of what the given filter matches. */
+    public boolean mayReceiveSome(String filter, String clientId) {
+        return mqttRights.overlaps(Right.RECEIVE, filter, clientId);
+    }
+
+    private static boolean isOrdinary(String topic) {
+        return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+    }
+
+    // ---- topics and groups
+
+    /** Requires any right on the topic, or the reader role. */
+    public void requireViewTopic(String topic) {
+        if (!mayViewTopic(topic)) {
+            throw denied("view the topic", topic);
+        }
+    }
+
+    public boolean mayViewTopic(String topic) {
+        return mayRead() || mayUse(Right.SEND, topic) || mayUse(Right.RECEIVE, topic) || mayUse(Right.MANAGE, topic);
+    }
+
+    /** Requires permission to read the topic's messages without consuming them. */
+    public void requireBrowse(String topic) {
+        if (!mayReceiveWithoutGroup(topic)) {
+            throw denied("read the messages of the topic", topic);
+        }
+    }
+
+    /**
+     * Requires any grant on a topic or group, or the reader role. The listing code must still filter its result down to the entries that
+     * this principal may view.
+     */
+    public void requireList() {
+        if (grants.stream().allMatch(grant -> grant.kind() == Grant.Kind.MQTT)) {
+            requireRead();
+        }
+    }
+
+    /** Requires any right on the group, or the reader role. */
+    public void requireViewGroup(String group) {
+        if (!mayViewGroup(group)) {
+            throw denied("view the group", group);
+        }
+    }
+
+    public boolean mayViewGroup(String group) {
+        return mayRead() || groupRights(group) != 0;
+    }
+
+    /** Requires permission to create, update or delete the topic. */
+    public void requireManageTopic(String topic) {
+        if (!mayUseAll && !has(Right.MANAGE, topicRights(topic))) {
+            throw denied("manage the topic", topic);
+        }
+    }
+
+    /** Requires permission to create, update or delete the group. */
+    public void requireManageGroup(String group) {
+        if (!mayUseAll && !has(Right.MANAGE, groupRights(group))) {
+            throw denied("manage the group", group);
+        }
+    }
+
+    // ---- server-wide
+
+    public void requireAuthenticated() {
+        if (!isAuthenticated()) {
+            throw unauthenticated();
+        }
+    }
+
+    /** Returns whether the role allows reading everything. */
+    public boolean mayRead() {
+        return role.includes(Role.READER);
+    }
+
+    /** Requires the reader role. */
+    public void requireRead() {
+        requireRole(Role.READER, "view the whole server");
+    }
+
+    /** Requires the operator role, which may change everything except users. */
+    public void requireOperator() {
+        requireRole(Role.OPERATOR, "do this");
+    }
+
+    /** Requires the admin role, which may change users and their permissions. */
+    public void requireAdmin() {
+        requireAdmin("manage users");
+    }
+
+    /** @param action what the caller tries to do, for the rejection */
+    public void requireAdmin(String action) {
+        requireRole(Role.ADMIN, action);
+    }
+
+    private void requireRole(Role required, String action) {
+        if (!role.includes(required)) {
+            throw denied(action + " (expected: the role " + required.label() + ")", null);
+        }
+    }
+
+    // ---- internals
+
+    private static boolean has(Right right, int rights) {
+        return (rights & right.bit()) != 0;
+    }
+
+    private int topicRights(String topic) {
+        return rights(Grant.Kind.TOPIC, topic, topicRights);
+    }
+
+    private int groupRights(String group) {
+        return rights(Grant.Kind.GROUP, group, groupRights);
+    }
+
+    private int rights(Grant.Kind kind, String resource, Map<String, Integer> cache) {
+        if (grants.isEmpty()) {
+            return 0;
+        }
+        Integer cached = cache.get(resource);
+        if (cached != null) {
+            return cached;
+        }
+        boolean isInternal = kind == Grant.Kind.TOPIC && Names.isInternalTopic(resource);
+        int rights = 0;
+        for (Grant grant : grants) {
+            boolean applies = !isInternal || grant.pattern().equals(resource); // wildcards do not match internal topics
+            if (grant.kind() == kind && applies && grant.matches(resource)) {
+                rights |= grant.bits();
+            }
+        }
+        if (cache.size() < CACHED_MAX) {
+            cache.put(resource, rights);
+        }
+        return rights;
+    }
+
+    private RejectedException denied(String action, @Nullable String resource) {
+        return isAuthenticated()
+                ? new RejectedException(
+                        ErrorCode.NOT_PERMITTED,
+                        "the user '" + name + "' may not " + action + (resource == null ? "" : " '" + resource + "'"))
+                : unauthenticated();
+    }
+
+    private static RejectedException unauthenticated() {
+        return new RejectedException(
+                ErrorCode.UNAUTHENTICATED,
+                "no login (expected: the name and secret of a user, since this server has users)");
+    }
+
+    @Override
+    public String toString() {
+        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isAuthenticated() ? name : "stranger";
+    }
+}

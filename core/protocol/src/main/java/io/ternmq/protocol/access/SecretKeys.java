@@ -1,0 +1,40 @@
+package io.ternmq.protocol.access;
+
+import org.jspecify.annotations.Nullable;
+
+/** Stores the key that encrypts user secrets, separately from the log that holds those secrets. Thread-safe. */
+public interface SecretKeys {
+    int KEY_BYTES = 32;
+
+    /** Returns the key; empty if none exists yet. */
+    byte[] find();
+
+    /** Generates a key, stores it durably and returns it. */
+    byte[] create();
+
+    /**
+     * Checks that every node of the cluster has the key, before the first secret depends on it. May block on other
+     * nodes.
+     *
+     * @throws io.ternmq.protocol.request.RejectedException if a node lacks the key; the message says what to copy
+     */
+    default void requireOnAllNodes() {}
+
+    /** Describes which other nodes were last seen without the key, and what to copy; null if none. Does not block. */
+    default @Nullable String problemOfOtherNodes() {
+        return null;
+    }
+
+    /** For brokers that store no users. */
+    SecretKeys NONE = new SecretKeys() {
+        @Override
+        public byte[] find() {
+            return new byte[0];
+        }
+
+        @Override
+        public byte[] create() {
+            throw new IllegalArgumentException("secret: not supported by this broker (expected: a server with users)");
+        }
+    };
+}

@@ -1,0 +1,149 @@
+package io.ternmq.protocol.limit;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one shard and its clients have charged to the {@link MemoryBudget}. Closing it releases everything at once, so
+ * a shard that stops leaks nothing. All sizes are in bytes. Thread-safe.
+ */
+@SuppressWarnings("EnumOrdinal") // the ordinals are array indexes, and are never persisted
+public final class MemoryAccount implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
+    private static final long LOG_INTERVAL_MS = 10_000;
+    private static final int KIB = 1024;
+
+    /**
+     * The maximum number of partitions a shard may ever create on request. Queue numbers have 31 bits and are never
+     * reused. The numbers above this limit are left for the topics that the server creates.
+     */
+    private static final int CREATED_PARTITIONS_MAX = 2_000_000_000;
+
+    private final MemoryBudget budget;
+    private volatile long indexRowCount;
+    private volatile int createdPartitionCount;
+    private final EpochClock clock;
+    private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
+    private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
+
+    MemoryAccount(MemoryBudget budget, EpochClock clock) {
+        this.budget = budget;
+        this.clock = clock;
+    }
+
+    /** Returns the budget shared by all shards of the process. */
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** Returns an empty charge, for an owner whose size changes. */
+    public Charge newCharge(MemoryUse use) {
+        return new Charge(this, use);
+    }
+
+    /** Returns whether a connection of that size should be charged as {@link MemoryUse#BORROWED}. */
+    public boolean lendsToConnection(long bytes) {
+        return budget.usedBytes(MemoryUse.CONNECTIONS) + bytes > budget.reservedBytes(MemoryUse.CONNECTIONS)
+                && hasCapacity(MemoryUse.BORROWED, bytes);
+    }
+
+    /** Returns whether that many more bytes fit; always true for 0 or less. */
+    public boolean hasCapacity(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, false);
+    }
+
+    /**
+     * Returns whether that many more bytes fit including the headroom, which is reserved for serving existing clients.
+     */
+    public boolean hasHeadroom(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, true);
+    }
+
+    /** Returns how many more bytes fit; 0 or more. */
+    public long availableBytes(MemoryUse use) {
+        return Math.max(0, budget.balance(use, false));
+    }
+
+    /** Returns how many more bytes fit including the headroom; 0 or more. */
+    public long availableWithHeadroom(MemoryUse use) {
+        return Math.max(0, budget.balance(use, true));
+    }
+
+    /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
+    public boolean tryCharge(MemoryUse use, long bytes) {
+        charge(use, bytes); // before the check, so that two threads cannot both take the last bytes
+        if (bytes <= 0 || budget.fits(use, 0, false)) {
+            return true;
+        }
+        release(use, bytes);
+        return false;
+    }
+
+    /** Unconditionally charges memory that is already in use. */
+    public void charge(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), bytes);
+    }
+
+    public void release(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), -bytes);
+    }
+
+    long ownBytes(MemoryUse use) {
+        return charged.get(use.ordinal());
+    }
+
+    /**
+     * Logs a rejection, at most every ten seconds per use. Returns the client's error message, which names the
+     * setting.
+     */
+    public String reportRejection(MemoryUse use) {
+        long usedBytes =
+                budget.usedBytes(use) + (use == MemoryUse.CONNECTIONS ? budget.usedBytes(MemoryUse.BORROWED) : 0);
+        String reason = "memory budget exhausted: " + usedBytes / KIB + " KiB for " + use.description()
+                + " (expected: room in " + MemoryBudget.SETTING + ", " + budget.sizeBytes() / KIB
+                + " KiB; it follows the heap, TERN_HEAP)";
+        long nowMs = clock.time();
+        long dueMs = nextLogMs.get(use.ordinal());
+        if (nowMs >= dueMs && nextLogMs.compareAndSet(use.ordinal(), dueMs, nowMs + LOG_INTERVAL_MS)) {
+            LOG.warn("Rejecting requests: {}", reason);
+        }
+        return reason;
+    }
+
+    /** Releases everything; later charges have no effect. */
+    @Override
+    public void close() {
+        budget.close(this);
+    }
+
+    /**
+     * Records how many rows of the queue index the shard may occupy, and how many partitions the shard has ever
+     * created. Shard thread only.
+     */
+    public void updatePartitions(long rowCount, int createdCount) {
+        if (indexRowCount != rowCount || createdPartitionCount != createdCount) {
+            indexRowCount = rowCount;
+            createdPartitionCount = createdCount;
+        }
+    }
+
+    /** Returns an error message if that many more partitions do not fit into the queue index, otherwise null. */
+    public @Nullable String partitionsProblem(int addedCount) {
+        if (addedCount <= 0) {
+            return null;
+        }
+        long created = (long) createdPartitionCount + addedCount;
+        if (created > CREATED_PARTITIONS_MAX) {
+            return "partitions ever created: " + created + " (expected: at most " + CREATED_PARTITIONS_MAX + ")";
+        }
+        long rowCount = indexRowCount + addedCount;
+        long rowsMax = budget.indexRowsMax();
+        return rowCount <= rowsMax
+                ? null
+                : "index rows of partitions: " + rowCount + " (expected: at most " + rowsMax
+                        + "; the limit follows the direct memory, TERN_DIRECT)";
+    }
+}

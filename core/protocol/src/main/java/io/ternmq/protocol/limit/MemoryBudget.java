@@ -1,0 +1,159 @@
+package io.ternmq.protocol.limit;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that clients may occupy in one process, over all of its shards and protocols.
+ *
+ * <pre>
+ *   | reserved, a part for each {@link MemoryUse}: 60 % | shared, first come first served: 35 % | headroom: 5 % |
+ * </pre>
+ *
+ * Only work that keeps existing clients going may use the headroom, such as the first offset of an existing group.
+ *
+ * <p>A fleet of devices needs most of the budget for connections, so {@link MemoryUse#BORROWED} may take 40 % from what
+ * the others leave unused. While it does, all uses together get no more than the budget, except that each can still
+ * have half of its reserve. At worst that overdraws the budget by a fifth, to 72 % of the heap.
+ *
+ * <p>Charges are estimates made by the owners of the memory; nothing is allocated here. Thread-safe and lock-free.
+ */
+public final class MemoryBudget {
+    /** The server setting that overrides the size. */
+    public static final String SETTING = "memory.budget-size";
+
+    private static final int PERCENT = 100;
+    private static final int SHARED_PERCENT = 35;
+    private static final int HEADROOM_PERCENT = 5;
+    private static final int BORROWED_PERCENT = 40;
+
+    /**
+     * The default budget, as a percentage of the heap. The rest of the heap holds the server's own objects, caches of
+     * fixed size and garbage.
+     */
+    private static final int HEAP_PERCENT = 60;
+
+    private static final MemoryUse[] USES = MemoryUse.values();
+
+    /**
+     * The off-heap size of one row of the queue index. The index keeps a row for every partition that was ever
+     * created, because partition numbers are not reused.
+     */
+    private static final int INDEX_ROW_BYTES = 40;
+
+    private final long sizeBytes;
+    private final long directBytes;
+    private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
+    private volatile @Nullable MemoryAccount nodeAccount;
+
+    /** @param sizeBytes at least 100 */
+    public MemoryBudget(long sizeBytes) {
+        this(sizeBytes, Runtime.getRuntime().maxMemory());
+    }
+
+    private MemoryBudget(long sizeBytes, long directBytes) {
+        this.directBytes = directBytes;
+        if (sizeBytes < PERCENT) {
+            throw new IllegalArgumentException("sizeBytes: " + sizeBytes + " (expected: at least " + PERCENT + ")");
+        }
+        this.sizeBytes = sizeBytes;
+    }
+
+    /** Returns a budget of the default size for this JVM's maximum heap. */
+    public static MemoryBudget ofHeap() {
+        return new MemoryBudget(Runtime.getRuntime().maxMemory() / PERCENT * HEAP_PERCENT);
+    }
+
+    /** Returns a budget of the same size, for a JVM whose direct memory limit differs from its maximum heap. */
+    public MemoryBudget withDirectMemory(long bytes) {
+        return new MemoryBudget(sizeBytes, bytes);
+    }
+
+    /**
+     * Returns how many rows of the queue index (one per partition) a shard may occupy. All shards together get half of
+     * the direct memory.
+     */
+    long indexRowsMax() {
+        return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
+    }
+
+    /**
+     * Opens the account of one shard.
+     *
+     * @param clock limits how often rejections are logged
+     */
+    public MemoryAccount open(EpochClock clock) {
+        MemoryAccount account = new MemoryAccount(this, clock);
+        accounts.add(account);
+        return account;
+    }
+
+    /** Opens the one account that belongs to no shard, and so needs no share of the direct memory. */
+    public MemoryAccount openForNode(EpochClock clock) {
+        MemoryAccount account = open(clock);
+        nodeAccount = account;
+        return account;
+    }
+
+    void close(MemoryAccount account) {
+        accounts.remove(account);
+    }
+
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Returns the bytes charged for the use by all open accounts. */
+    public long usedBytes(MemoryUse use) {
+        long bytes = 0;
+        for (MemoryAccount account : accounts) {
+            bytes += account.ownBytes(use);
+        }
+        return bytes;
+    }
+
+    /** Returns the bytes reserved exclusively for the use. */
+    public long reservedBytes(MemoryUse use) {
+        return sizeBytes / PERCENT * use.reservedPercent();
+    }
+
+    boolean fits(MemoryUse use, long bytes, boolean withHeadroom) {
+        return usedBytes(use) + bytes <= guaranteedBytes(use) || bytes <= balance(use, withHeadroom);
+    }
+
+    /** Returns the part of the use's reserve that it can have now, whatever the other uses hold. */
+    public long guaranteedBytes(MemoryUse use) {
+        return usedBytes(MemoryUse.BORROWED) > 0 ? reservedBytes(use) / 2 : reservedBytes(use);
+    }
+
+    /** Returns the bytes still available to the use; negative if it is overdrawn. */
+    long balance(MemoryUse use, boolean withHeadroom) {
+        if (use == MemoryUse.BORROWED) {
+            return Math.min(sizeBytes / PERCENT * BORROWED_PERCENT - usedBytes(use), unusedBytes(false));
+        }
+        long ownBytes = ownBalance(use, withHeadroom);
+        return usedBytes(MemoryUse.BORROWED) == 0
+                ? ownBytes
+                : Math.min(ownBytes, Math.max(unusedBytes(withHeadroom), guaranteedBytes(use) - usedBytes(use)));
+    }
+
+    private long unusedBytes(boolean withHeadroom) {
+        long bytes = sizeBytes / PERCENT * (PERCENT - (withHeadroom ? 0 : HEADROOM_PERCENT));
+        for (MemoryUse use : USES) {
+            bytes -= usedBytes(use);
+        }
+        return bytes;
+    }
+
+    private long ownBalance(MemoryUse use, boolean withHeadroom) {
+        long sharedBytes = sizeBytes / PERCENT * (SHARED_PERCENT + (withHeadroom ? HEADROOM_PERCENT : 0));
+        for (MemoryUse other : USES) {
+            if (other != use && other != MemoryUse.BORROWED) {
+                sharedBytes -= Math.max(0, usedBytes(other) - reservedBytes(other));
+            }
+        }
+        return reservedBytes(use) + Math.max(0, sharedBytes) - usedBytes(use);
+    }
+}

@@ -1,0 +1,145 @@
+package io.ternmq.protocol.limit;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the memory held for clients, in total and per client, so that a client that stops reading is rejected before
+ * it affects others. The per-client limit shrinks as less of the total remains free, so responsive clients always get
+ * some memory. This class only counts bytes and allocates nothing. Thread-safe.
+ */
+public final class MemoryLimit {
+    /**
+     * One client may hold at most the free memory divided by this number. Even 500 stalled clients then leave some
+     * memory for another client.
+     */
+    private static final int SHARE_OF_REST = 32;
+
+    /** Memory counts as scarce when the free memory is less than the total divided by this number. */
+    private static final int TIGHT_REST = 4;
+
+    /** How long a client may stall while memory is scarce. */
+    private static final long STALL_TIMEOUT_MS = 3_000;
+
+    private final long bytesMax;
+    private final long shareMax;
+    private final @Nullable MemoryAccount account;
+    private final AtomicLong heldBytes = new AtomicLong();
+
+    /**
+     * @param bytesMax the total limit
+     * @param shareMax the limit per client; at most {@code bytesMax}
+     */
+    public MemoryLimit(long bytesMax, long shareMax) {
+        this(bytesMax, shareMax, null);
+    }
+
+    /**
+     * Creates a limit for responses on the heap, which are also charged to {@link MemoryUse#DELIVERIES}.
+     *
+     * @param account null for off-heap memory
+     */
+    public MemoryLimit(long bytesMax, long shareMax, @Nullable MemoryAccount account) {
+        if (shareMax < 1 || shareMax > bytesMax) {
+            throw new IllegalArgumentException("shareMax: " + shareMax + " (expected: 1.." + bytesMax + ")");
+        }
+        this.bytesMax = bytesMax;
+        this.shareMax = shareMax;
+        this.account = account;
+    }
+
+    private long remainingBytes() {
+        long remaining = bytesMax - heldBytes.get();
+        return account == null ? remaining : Math.min(remaining, account.availableWithHeadroom(MemoryUse.DELIVERIES));
+    }
+
+    private long add(long bytes) {
+        if (account != null) {
+            account.charge(MemoryUse.DELIVERIES, bytes);
+        }
+        return heldBytes.addAndGet(bytes);
+    }
+
+    /** Returns the share of a new client. Close it when the client disconnects. */
+    public Share newShare() {
+        return new Share();
+    }
+
+    public long heldBytes() {
+        return heldBytes.get();
+    }
+
+    /** The memory held for one client. Thread-safe. */
+    public final class Share implements AutoCloseable {
+        private long held;
+        private boolean closed;
+
+        private Share() {}
+
+        public boolean hasCapacity() {
+            return availableBytes() > 0;
+        }
+
+        /**
+         * Returns how long the client may leave responses unread: the usual timeout, or less while memory is scarce.
+         */
+        public long stallTimeoutMs(long usualMs) {
+            long remaining = remainingBytes();
+            boolean isScarce = remaining < (heldBytes.get() + remaining) / TIGHT_REST;
+            return isScarce ? Math.min(STALL_TIMEOUT_MS, usualMs) : usualMs;
+        }
+
+        /** Returns the additional bytes that may be held; 0 if the share or the total is exhausted. */
+        public synchronized long availableBytes() {
+            long remaining = remainingBytes();
+            return remaining <= 0 ? 0 : Math.max(0, Math.min(shareMax, remaining / SHARE_OF_REST + 1) - held);
+        }
+
+        /**
+         * Reserves bytes if both the total limit and the per-client limit allow it. If the client holds no memory yet,
+         * one reservation may exceed the per-client limit.
+         *
+         * @return false if nothing was reserved; the request should then be rejected as busy
+         */
+        public synchronized boolean tryHold(long bytes) {
+            if (closed || (held > 0 && held + bytes > shareMax)) {
+                return false;
+            }
+            if (account != null && !account.hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
+                return false;
+            }
+            if (add(bytes) > bytesMax) {
+                add(-bytes);
+                return false;
+            }
+            held += bytes;
+            return true;
+        }
+
+        /** Accounts for bytes that are already allocated, regardless of the limits. */
+        public synchronized void hold(long bytes) {
+            if (!closed) {
+                held += bytes;
+                add(bytes);
+            }
+        }
+
+        /** Releases bytes. Does nothing after {@link #close}, which has released everything. */
+        public synchronized void release(long bytes) {
+            if (!closed) {
+                held -= bytes;
+                add(-bytes);
+            }
+        }
+
+        /** Releases everything still held for the disconnected client. */
+        @Override
+        public synchronized void close() {
+            if (!closed) {
+                closed = true;
+                add(-held);
+                held = 0;
+            }
+        }
+    }
+}

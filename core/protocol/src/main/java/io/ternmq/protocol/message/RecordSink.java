@@ -1,0 +1,21 @@
+package io.ternmq.protocol.message;
+
+import org.agrona.DirectBuffer;
+
+/** Receives the records of a read. */
+@FunctionalInterface
+public interface RecordSink {
+    /**
+     * Receives one record.
+     *
+     * @param buffer holds the record; valid only during the call
+     * @param offset its queue offset
+     * @return false to stop without consuming this record
+     */
+    boolean accept(DirectBuffer buffer, int index, int length, long offset);
+
+    /** Returns by how many bytes the accepted records were shortened, in total. */
+    default int savedBytes() {
+        return 0;
+    }
+}

@@ -1,0 +1,52 @@
+package io.ternmq.protocol.naming;
+
+/** The key of a key-value setting stored in the broker, such as a topic's queue order. */
+public record SettingKey(String namespace, String key) {
+    /** Schedules. Clients change them only through validating requests. */
+    public static final String SCHEDULES = "TERN_SCHEDULE";
+
+    /** Alerts. Their channel addresses are secret. */
+    public static final String ALERTS = "TERN_ALERT";
+
+    /** User accounts. Their credentials are secret. */
+    public static final String ACCOUNTS = "TERN_ACCOUNT";
+
+    /** Access tokens. */
+    public static final String ACCOUNT_TOKENS = ACCOUNTS + "_TOKEN";
+
+    /** State shared by all accounts. */
+    public static final String ACCOUNT_STATE = ACCOUNTS + "_STATE";
+
+    /** MQTT persistent sessions and retained messages. */
+    public static final String MQTT = "TERN_MQTT";
+
+    /** Records which topics use the unified key mapping of the partitioner. */
+    public static final String PARTITIONER = "TERN_PARTITIONER";
+
+    /** The last backups, and the id and retention hold of a restore. */
+    public static final String BACKUP = "TERN_BACKUP";
+    /** Server settings that were changed while the server ran. */
+    public static final String SERVER = "TERN_SERVER";
+
+    /** The state of retention per topic. */
+    public static final String RETENTION = "TERN_RETENTION";
+
+    /** Returns whether the value must never be exposed. */
+    public boolean isSecret() {
+        return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
+    }
+
+    /**
+     * Returns whether the namespace is internal to the broker, so clients can neither read nor change it as a setting.
+     */
+    public static boolean isInternal(String namespace) {
+        return namespace.startsWith(SCHEDULES)
+                || namespace.startsWith(ALERTS)
+                || namespace.startsWith(ACCOUNTS)
+                || namespace.startsWith(MQTT)
+                || namespace.equals(BACKUP)
+                || namespace.equals(SERVER)
+                || namespace.equals(RETENTION)
+                || namespace.equals(PARTITIONER);
+    }
+}

@@ -1,0 +1,46 @@
+package io.ternmq.protocol.receive;
+
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.naming.Names;
+
+/** Receives leased messages to be written to the response. */
+@FunctionalInterface
+public interface LeasedMessageSink {
+    enum Result {
+        /** The message will be sent. */
+        TAKEN,
+        /** The message was filtered out and counts as acknowledged for the group. */
+        UNWANTED,
+        /** The response is full; the message is released immediately. */
+        FULL,
+        /** The protocol cannot encode the message. Its lease is left to expire, and it is eventually dead-lettered. */
+        UNFIT
+    }
+
+    /** @param record valid only during the call */
+    Result accept(MessageRecord record, Entry lease);
+
+    /**
+     * A leased message.
+     *
+     * @param from the leased messages of its queue
+     * @param index the start of the record in its buffer
+     * @param attempts the delivery count, including this delivery
+     * @param reconsumeTimes the number of earlier deliveries to the group; an expired lease counts like a nack
+     */
+    record Entry(LeasedMessages from, long offset, int index, int length, int attempts, int reconsumeTimes) {
+        /** Returns the topic that stores the message, which may be the group's retry topic. */
+        public String topic() {
+            return from.topic();
+        }
+
+        /** Returns whether the message is stored in a retry topic. */
+        public boolean isOfRetryTopic() {
+            return Names.isRetryTopic(topic());
+        }
+
+        public int queueId() {
+            return from.queueId();
+        }
+    }
+}

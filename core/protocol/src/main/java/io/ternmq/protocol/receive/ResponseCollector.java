@@ -1,0 +1,49 @@
+package io.ternmq.protocol.receive;
+
+import io.ternmq.protocol.request.Callback;
+
+/**
+ * Collects the messages of one response in a protocol's encoding and sends the response. Used by one thread at a time:
+ * a reader thread may collect the messages, and everything else runs on the client's event loop.
+ *
+ * @param <S> the message sink
+ * @param <T> the result of the request
+ */
+public interface ResponseCollector<S, T> extends Callback<T> {
+    /**
+     * Starts collecting, and discards anything collected before.
+     *
+     * @param bytesExpected the estimated total size of the records
+     * @param onEventLoop whether this runs on an event loop; slow work, such as decompressing large bodies, is then
+     *     {@link #needsReaderThread deferred}
+     */
+    S begin(int bytesExpected, boolean onEventLoop);
+
+    /**
+     * Returns whether the work was too slow for an event loop, so that a reader thread must collect everything again.
+     */
+    default boolean needsReaderThread() {
+        return false;
+    }
+
+    /** Returns whether the request was cancelled although the client is still connected. Callable from any thread. */
+    default boolean isAbandoned() {
+        return false;
+    }
+
+    /** Discards the collected messages. */
+    void discard();
+
+    /** Implemented by the collectors of reads by offset whose clients can read from a follower. */
+    interface Redirectable {
+
+        /** Returns the follower that the request came through, or an empty string. */
+        String follower();
+
+        /** Called instead of collecting records: the follower reads the records at these locations from its replica. */
+        void onLocated(long[] locations);
+
+        /** Names the follower for the client's next read. Called before the result. */
+        void onRedirect(int brokerId, String address);
+    }
+}

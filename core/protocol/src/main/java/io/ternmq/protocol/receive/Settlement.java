@@ -1,0 +1,48 @@
+package io.ternmq.protocol.receive;
+
+import io.ternmq.protocol.request.RejectedException;
+import org.jspecify.annotations.Nullable;
+
+/** A consumer's disposition of a leased message. */
+public sealed interface Settlement {
+    /** Acknowledges the message. */
+    Settlement ACKNOWLEDGED = new Acknowledged();
+
+    /** Dead-letters the message. */
+    Settlement DEAD_LETTERED = new DeadLettered("");
+
+    /**
+     * The result for one lease of a batch.
+     *
+     * @param status meaningless if there is a rejection
+     * @param rejection has the code {@code OUTCOME_UNKNOWN} if the settlement may have taken effect
+     */
+    record Result(LeaseStatus status, @Nullable RejectedException rejection) {}
+
+    record Acknowledged() implements Settlement {}
+
+    /**
+     * Dead-letters the message with a reason.
+     *
+     * @param failure a single line; may be empty
+     */
+    record DeadLettered(String failure) implements Settlement {}
+
+    /**
+     * Extends the lease.
+     *
+     * @param invisibleMs the new duration from now; at least 1
+     */
+    record Extended(long invisibleMs) implements Settlement {}
+
+    /**
+     * Reports a failure, so that the message is redelivered.
+     *
+     * @param delayMs at least 1
+     * @param retryMax a retry limit that applies only if it is higher than the group's limit
+     */
+    record Retried(long delayMs, int retryMax) implements Settlement {}
+
+    /** Releases an unprocessed message for redelivery without counting an attempt. */
+    record Released(long delayMs) implements Settlement {}
+}

@@ -1,0 +1,52 @@
+package io.ternmq.protocol.request;
+
+import java.util.function.Consumer;
+
+/**
+ * Receives the outcome of a request. Exactly one method is called, once, on the client's event loop.
+ *
+ * @param <T> the result type
+ */
+public interface Callback<T> {
+    /** The request succeeded and its effect is durable. */
+    void onSuccess(T result);
+
+    /** The request was rejected and changed nothing. */
+    void onRejected(RejectedException rejection);
+
+    /**
+     * The request may or may not have taken effect, because the response could not be built or the log failed midway.
+     * The client must be informed so that it can retry or verify.
+     */
+    void onUnknown(String detail);
+
+    /**
+     * Returns a callback for an intermediate step of this request. If that step is rejected or its outcome is unknown,
+     * the returned callback forwards that to this callback.
+     *
+     * @param next continues the request with the step's result
+     */
+    default <S> Callback<S> after(Consumer<S> next) {
+        Callback<T> last = this;
+        return new Callback<>() {
+            @Override
+            public void onSuccess(S result) {
+                try {
+                    next.accept(result);
+                } catch (RejectedException e) {
+                    last.onRejected(e);
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                last.onRejected(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                last.onUnknown(detail);
+            }
+        };
+    }
+}

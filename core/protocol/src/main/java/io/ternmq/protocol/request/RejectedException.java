@@ -1,0 +1,45 @@
+package io.ternmq.protocol.request;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import java.util.Locale;
+
+/** Signals a rejected request. This is an expected result rather than a bug, so it has no stack trace. */
+public final class RejectedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final ErrorCode errorCode;
+
+    /** @param detail sent to the client, in the form {@code name: value (expected: ...)} */
+    public RejectedException(ErrorCode errorCode, String detail) {
+        super(detail, null, false, false);
+        this.errorCode = errorCode;
+    }
+
+    /** Returns the back-pressure rejection for a full internal queue. */
+    public static RejectedException busy() {
+        return new RejectedException(ErrorCode.BUSY, "the server is busy, try again later");
+    }
+
+    /** Logs and returns the rejection of a request that exceeds the memory budget. */
+    public static RejectedException overBudget(MemoryAccount memory, MemoryUse use) {
+        return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use));
+    }
+
+    public ErrorCode errorCode() {
+        return errorCode;
+    }
+
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+
+    /** Converts this rejection to the admin interface's exception. */
+    public AdminException toAdminException() {
+
+        return new AdminException(
+                AdminException.Kind.valueOf(errorCode.kind().name()),
+                errorCode.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                detail());
+    }
+}

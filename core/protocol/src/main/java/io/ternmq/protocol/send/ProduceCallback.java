@@ -1,0 +1,22 @@
+package io.ternmq.protocol.send;
+
+import io.ternmq.protocol.request.Callback;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Receives the outcome of one send. Also provides the buffer that holds the encoded records until the send completes.
+ */
+public interface ProduceCallback extends Callback<StoredMessages> {
+    /**
+     * Provides or enlarges the record buffer. Called on the sending thread. The buffer must stay untouched until the
+     * send completes.
+     *
+     * @param view must be made to wrap a buffer of the new size that starts with the view's current content
+     * @param bytes the new size, larger than the current one
+     */
+    default void allocate(UnsafeBuffer view, int bytes) {
+        byte[] larger = new byte[bytes];
+        view.getBytes(0, larger, 0, view.capacity());
+        view.wrap(larger);
+    }
+}

@@ -1,0 +1,80 @@
+package io.ternmq.protocol.send;
+
+import io.ternmq.protocol.message.MessageFields;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A produce request for one queue of a topic: a single message, or a batch that is stored atomically. It is read only
+ * during the call that sends it, so its buffers may be reused afterwards.
+ */
+public interface ProduceRequest {
+    /** Lets the broker choose the queue, by ordering key if there is one. */
+    int ANY_QUEUE = -1;
+
+    String topic();
+
+    /** Returns the queue id, or {@link #ANY_QUEUE}. */
+    int queueId();
+
+    /** Returns whether to reject the request rather than let a priority override its queue. */
+    default boolean requiresQueue() {
+        return false;
+    }
+
+    /** Returns the number of messages, which is known before any is decoded. */
+    int count();
+
+    /** Returns the largest batch that the sender's protocol can acknowledge in one response. */
+    default int countMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns the approximate total size of the bodies and properties. */
+    long contentBytes();
+
+    /**
+     * Fills in the next message: body, properties, flags, creation time and retry count, but not topic, queue or
+     * hosts.
+     *
+     * @param message initially empty
+     */
+    void next(MessageFields message);
+
+    /** Returns the producer group that receives transaction checks. */
+    default String producerGroup() {
+        return "";
+    }
+
+    /**
+     * Returns the retry limit for a message that a consumer sends to its retry topic; negative to use the group's
+     * limit.
+     */
+    default int retryMax() {
+        return -1;
+    }
+
+    /** Returns the template for auto-creating the topic; null if the topic must exist. */
+    default @Nullable String template() {
+        return null;
+    }
+
+    /** Returns the queue count of an auto-created topic, which its template may cap. */
+    default int templateQueues() {
+        return 1;
+    }
+
+    /** Returns whether the message type must match the topic's declared type. RocketMQ's older clients are exempt. */
+    default boolean enforcesMessageType() {
+        return false;
+    }
+
+    /**
+     * Returns an equivalent request that stays valid until {@link #release}, for use while its topic is being created.
+     */
+    default ProduceRequest retain() {
+        return this;
+    }
+
+    /** Releases what {@link #retain} retained. */
+    default void release() {}
+}

@@ -1,0 +1,50 @@
+package io.ternmq.protocol.send;
+
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The locations of the messages of one send. Valid only during the callback. */
+public interface StoredMessages {
+    int count();
+
+    /** Points the view at the i-th message's record, and returns it. */
+    MessageRecord record(int i, MessageRecord view);
+
+    long offset(int i);
+
+    /** Returns the log position of the i-th message. */
+    long position(int i);
+
+    /** Returns the buffer that holds the i-th message's record. */
+    DirectBuffer buffer(int i);
+
+    /**
+     * Returns the target queue of the i-th message. Delayed and half messages are stored in another queue until
+     * delivery. All messages of a send have the same target queue, except that a duplicate reports the queue of the
+     * original message.
+     */
+    int queueId(int i);
+
+    /** Returns whether the messages have consecutive offsets in one queue, which holds unless some were duplicates. */
+    default boolean areContiguous() {
+        int queueId = queueId(0);
+        long offset = offset(0);
+        for (int i = 1; i < count(); i++) {
+            if (queueId(i) != queueId || offset(i) != offset + i) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the buffer index of a single message's unique key. */
+    int uniqueKeyIndex();
+
+    /** Returns the length of a single message's unique key; 0 for a batch. */
+    int uniqueKeyLength();
+
+    /** Returns the handle with which a client recalls a timed message of this broker; null for other messages. */
+    @Nullable
+    String recallHandle(String brokerName);
+}

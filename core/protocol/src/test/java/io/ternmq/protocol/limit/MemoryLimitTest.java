@@ -1,0 +1,67 @@
+package io.ternmq.protocol.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class MemoryLimitTest {
+    private final MemoryLimit limit = new MemoryLimit(100, 40);
+
+    @Test
+    void aClientThatTakesNothingLeavesTheOthersTheirRoom() {
+        MemoryLimit.Share slow = limit.newShare();
+        MemoryLimit.Share quick = limit.newShare();
+
+        assertThat(slow.tryHold(30)).isTrue();
+        assertThat(slow.tryHold(30)).as("beyond its share").isFalse();
+        assertThat(quick.tryHold(30)).isTrue();
+        assertThat(limit.heldBytes()).isEqualTo(60);
+    }
+
+    @Test
+    void oneLargeAnswerMayGoBeyondTheShareButNotBeyondTheWhole() {
+        MemoryLimit.Share share = limit.newShare();
+
+        assertThat(share.tryHold(101)).isFalse();
+        assertThat(share.tryHold(90)).isTrue();
+        assertThat(share.hasCapacity()).isFalse();
+        assertThat(limit.newShare().tryHold(11)).isFalse();
+        assertThat(limit.heldBytes()).isEqualTo(90);
+    }
+
+    @Test
+    void whatAClientLeavesBehindIsGivenBackOnce() {
+        MemoryLimit.Share share = limit.newShare();
+        share.hold(70);
+
+        share.close();
+        share.release(70);
+        share.hold(5);
+
+        assertThat(limit.heldBytes()).isZero();
+        assertThat(share.tryHold(1)).isFalse();
+    }
+
+    /** 45 clients that read nothing had everybody else answered 'busy' for half a minute. */
+    @Test
+    void howeverManyTakeNothingWhoDoesIsGivenSomething() {
+        MemoryLimit all = new MemoryLimit(24 << 20, 6 << 20);
+        for (int i = 0; i < 200; i++) {
+            MemoryLimit.Share slow = all.newShare();
+            slow.hold(Math.min(512 << 10, slow.availableBytes()));
+        }
+
+        assertThat(all.newShare().availableBytes()).isGreaterThan(1 << 10);
+        assertThat(all.heldBytes()).isLessThan(24 << 20);
+    }
+
+    @Test
+    void whoTakesNothingGoesSoonerWhereOthersNeedTheRoom() {
+        MemoryLimit.Share share = limit.newShare();
+
+        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(30_000);
+        limit.newShare().hold(80);
+        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(3_000);
+        assertThat(share.stallTimeoutMs(1_000)).isEqualTo(1_000);
+    }
+}

@@ -1,4 +1,0 @@
-package io.ternmq.shard.lease;
-
-/** Identifies a queue as consumed by one group. */
-public record QueueRef(String group, String topic, int queueId) {}
