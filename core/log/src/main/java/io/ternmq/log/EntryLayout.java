@@ -1,7 +1,7 @@
 package io.ternmq.log;
 
 /**
- * Byte layout of a log entry, big-endian. {@code docs/storage-format.md} describes the fields.
+ * Byte layout of a log entry, big-endian.
  * <pre>
  *   0      4      6       8       12      16      20        28
  *   +------+------+-------+-------+-------+-------+---------+
@@ -20,6 +20,10 @@ package io.ternmq.log;
  *   row: length 4 · CRC-32C 4 · kind 1 · destinations 1 · keys 1 · 0
  *        then for each destination: queue 4 · offset 8 · tag hash 4, and for each key: its hash 8
  * </pre>
+ * The checksum is the CRC-32C of bytes 0 to 63 and the table. It thereby covers the records' CRCs and the previous
+ * entry's checksum (0 for the first entry), and so the whole log up to here. The table comes last, because records
+ * need their positions before the batch is complete. The log id is random, the term is 0 without replication, and the
+ * time never decreases.
  */
 final class EntryLayout {
     static final int MAGIC_VALUE = 0x5445524E; // "TERN"

@@ -6,7 +6,8 @@ package io.ternmq.grpc;
  * @param connectionsMax the maximum number of connections; more are closed immediately
  * @param callsPerConnectionMax the maximum in-flight calls per connection, including long polls
  * @param callsMax the maximum in-flight calls over all connections; more fail
- * @param messageBytesMax the maximum size of a request; a larger one fails its call
+ * @param messageBytesMax the maximum size of a request; a larger one fails its call. It also bounds the time
+ *     that the published protobuf parsers, which can be slow, spend on one request
  * @param metadataBytesMax the maximum size of a call's headers; larger ones fail the call
  * @param inboundBytesMax the maximum total size of in-flight requests, including partly received ones; the connection
  *     that exceeds it is closed

@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A self-signed certificate with its key. This is enough for clients that do not verify the server, such as
- * RocketMQ's. Generated for each run and never written to disk.
+ * RocketMQ's. Generated for each run and never written to disk. Only the JDK is used,
+ * because a certificate library would add 9 MB.
  *
  * @param certificate for {@value #NAME} and the loopback address
  * @param key on the curve P-256

@@ -28,7 +28,10 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts Ratis for the replica, suspends it after a failure and restarts it. */
+/**
+ * Starts Ratis for the replica, suspends it after a failure and restarts it. Ratis must not keep running after a failed
+ * write: it would acknowledge the leader's retry from memory, without storing the entry.
+ */
 public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLifecycle.class);
 

@@ -23,6 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists everything that one backup consists of. It is written last, so a backup exists once its manifest does.
+ * The file is {@code backup-ID.manifest}, where the id is the UTC time. Its lines name the {@link BackupPiece}s:
+ * <pre>
+ *   ternmq-backup 1
+ *   backup ID SERIES KEY_FINGERPRINT COPIED_BYTES [RESTORE_ID]   the fingerprint is "-" without a key
+ *   shard LOG_ID TIME_MS LAST_ENTRY_POSITION ITS_CHECKSUM        for each shard, followed by:
+ *   base POSITION LOG_START EARLIEST_TIME_MS                     a checkpoint; position 0 is the empty state
+ *   checkpoint PIECE
+ *   segment PIECE [corrupt]                                      a piece that begins a segment
+ *   log PIECE [corrupt]
+ *   checksum CRC_32C                                             of everything before this line
+ * </pre>
  *
  * @param series the id of the first backup in this unbroken history of the logs
  * @param restoreId see {@link Restore#ID}; empty if the server was never restored

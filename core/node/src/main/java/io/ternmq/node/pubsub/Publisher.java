@@ -97,6 +97,7 @@ public final class Publisher {
         return context.catalog().deletedTopics().positionOf(topic);
     }
 
+    /** Hashes over shards, not queues. Otherwise retained messages would have to move when queues are added. */
     private int home(Topic topic, String name) {
         return links.isEmpty()
                         || !Partitioner.isUnified(context.catalog(), topic)

@@ -9,7 +9,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes control record fields, big-endian, to a growing buffer. Not thread-safe. */
+/**
+ * Writes control record fields, big-endian, to a growing buffer. A list is a 4-byte count followed by its items. Not
+ * thread-safe.
+ */
 public final class RecordOutput {
     private static final int OVERFLOW_BYTES = 64 * 1024;
 

@@ -1,7 +1,7 @@
 /**
  * The shard's control records: every durable state change other than a message.
- * {@link io.ternmq.shard.record.ControlRecord} lists the kinds, and {@code docs/storage-format.md} describes their
- * encoding.
+ * {@link io.ternmq.shard.record.ControlRecord} lists the kinds. Each record's {@code encode} method defines its
+ * layout, which must never change.
  */
 @NullMarked
 package io.ternmq.shard.record;

@@ -18,6 +18,9 @@ import java.util.function.UnaryOperator;
 /**
  * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
  * commits or rolls back before it responds, so a stalled process holds no lock. Immutable.
+ *
+ * <p>Stored functions would need the {@code SUPER} privilege, and {@code allowMultiQueries} makes SQL injection more
+ * dangerous.
  */
 final class MySqlProcedures implements MySqlLogWriter {
 
