@@ -7,6 +7,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
@@ -91,6 +94,20 @@ public final class LogReader {
             offset = read.nextOffset();
         }
         return ReadResult.End.LIMIT;
+    }
+
+    /**
+     * Reads exactly the message at an offset.
+     *
+     * @param use receives the record, which is valid only during the call
+     * @return the result of {@code use}; null if the message is deleted or corrupt
+     */
+    public <T> @Nullable T readOne(int queueNo, long offset, ReadScratch scratch, Function<MessageRecord, T> use) {
+        List<T> result = new ArrayList<>(1);
+        RecordSink sink = (buffer, index, length, at) ->
+                at != offset || result.add(use.apply(new MessageRecord().wrap(buffer, index, length)));
+        read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
+        return result.isEmpty() ? null : result.get(0);
     }
 
     /**
@@ -294,11 +311,7 @@ public final class LogReader {
     private boolean isIndexed(int queueNo, long position, ReadScratch scratch) {
         long offset = scratch.view().getLong(MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN);
         IndexEntries entries = scratch.entries();
-        return offset >= 0
-                && indexes.queues().copy(queueNo, offset, 1, entries) == 1
-                && entries.firstOffset() == offset
-                && entries.position(0) == position
-                && !entries.isHole(0);
+        return offset >= 0 && indexes.queues().copyOne(queueNo, offset, entries) && entries.position(0) == position;
     }
 
     /** A read that runs while a reference to the segment is held. */

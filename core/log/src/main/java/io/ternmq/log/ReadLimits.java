@@ -12,6 +12,9 @@ import io.ternmq.protocol.message.RecordSink;
  *     {@code bytesMax}
  */
 public record ReadLimits(int countMax, int bytesMax, int scanCountMax, int savedBytesMax) {
+    /** Reads at most one message, whatever its size. */
+    public static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
     public ReadLimits {
         requirePositive("countMax", countMax);
         requirePositive("bytesMax", bytesMax);

@@ -5,14 +5,13 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SystemTopics;
-import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.copy.Relocator;
-import io.ternmq.shard.copy.UndeliveredMessages;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Deadlines;
@@ -120,9 +119,9 @@ final class ShardLoop {
         this.claims = new QueueClaims(settings.queueLockMs());
         this.progress = new PendingProgress(state.progress(), claims);
         this.waiters = new Waiters();
-        UndeliveredMessages undelivered = new UndeliveredMessages(listener::delayedMessageUndelivered);
-        this.delayed = new DelayedDelivery(log, state, listener::delayedMessageDropped, undelivered);
-        this.timed = new TimedDelivery(log, state, listener::delayedMessageDropped, undelivered);
+        DueDelivery due = new DueDelivery(listener::delayedMessageDropped, listener::delayedMessageUndelivered);
+        this.delayed = new DelayedDelivery(log, state, due);
+        this.timed = new TimedDelivery(log, state, due);
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
         this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
         log.setRetention(settings.log().retention());
@@ -132,9 +131,9 @@ final class ShardLoop {
                 state.settings().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
-        List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
+        List<Relocator> relocators = List.of(timed, transactions.relocator(), compaction);
         this.retentionTask = new RetentionTask(
-                settings.log(), log, state, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+                settings.log(), log, state, clockJumps, delayed, timed, compaction, relocators, listener, nowMs);
         this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
@@ -148,7 +147,7 @@ final class ShardLoop {
             commit();
         } else {
             retentionTask.begin(batch::add);
-            batch.add(new InternalCommand(ShardLoop::decideSystemTopics));
+            batch.add(new InternalCommand(decision -> SystemTopics.configs().forEach(decision::ensureTopic)));
             recordClockJump();
             commit();
             delayed.begin();
@@ -511,13 +510,5 @@ final class ShardLoop {
         }
         listener.batchCompleted();
         return count;
-    }
-
-    private static void decideSystemTopics(Decision decision) {
-        for (TopicConfig config : SystemTopics.configs()) {
-            if (decision.state().topics().get(config.name()) == null) {
-                decision.state().topics().decidePut(config).ifPresent(decision::append);
-            }
-        }
     }
 }

@@ -89,7 +89,7 @@ class FailingCommandTest {
         int steps = random.nextInt(5);
         long seed = random.nextLong();
         ShardFixture.Answer<Integer> answer = new ShardFixture.Answer<>();
-        Command command = new StateCommand<>(true, decision -> fail(decision, steps, new Random(seed)), answer);
+        Command command = StateCommand.write(answer, decision -> fail(decision, steps, new Random(seed)));
         assertThat(shard.shard().submit(command)).isTrue();
         return answer;
     }

@@ -382,23 +382,17 @@ class TransactionTest {
     }
 
     private void execute(Command command) {
-        shard.<Boolean>ask(outcome -> new StateCommand<>(
-                true,
-                decision -> {
-                    command.decide(decision);
-                    return true;
-                },
-                outcome));
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+            command.decide(decision);
+            return true;
+        }));
     }
 
     private void executeAndFail(Command command) {
-        ShardFixture.Answer<Boolean> failed = shard.tell(outcome -> new StateCommand<>(
-                true,
-                decision -> {
-                    command.decide(decision);
-                    throw new IllegalStateException("a fault behind the last copy");
-                },
-                outcome));
+        ShardFixture.Answer<Boolean> failed = shard.tell(outcome -> StateCommand.write(outcome, decision -> {
+            command.decide(decision);
+            throw new IllegalStateException("a fault behind the last copy");
+        }));
         command.reject(Objects.requireNonNull(failed.errorCode), failed.detail);
     }
 }

@@ -165,12 +165,9 @@ class UncopiedMessagesTest {
     }
 
     private void execute(Command command) {
-        shard.<Boolean>ask(outcome -> new StateCommand<>(
-                true,
-                decision -> {
-                    command.decide(decision);
-                    return true;
-                },
-                outcome));
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+            command.decide(decision);
+            return true;
+        }));
     }
 }

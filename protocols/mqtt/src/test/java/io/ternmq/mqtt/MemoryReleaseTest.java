@@ -47,15 +47,12 @@ class MemoryReleaseTest {
                 client.connect(0, 0, WireClient.NONE, "client").accepted().store(WireClient.QOS_1, "known", "");
                 await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);
                 // The shard deletes the topic when both requests wait for it.
-                server.<Boolean>commit(outcome -> new StateCommand<>(
-                        true,
-                        decision -> {
-                            sendPublishAndSubscribe(client);
-                            await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) > 2_048);
-                            decision.state().topics().decideDelete("known").ifPresent(decision::append);
-                            return true;
-                        },
-                        outcome));
+                server.<Boolean>commit(outcome -> StateCommand.write(outcome, decision -> {
+                    sendPublishAndSubscribe(client);
+                    await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) > 2_048);
+                    decision.state().topics().decideDelete("known").ifPresent(decision::append);
+                    return true;
+                }));
                 assertThat(client.read().type()).isEqualTo(WireClient.CLOSED);
             }
             await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);

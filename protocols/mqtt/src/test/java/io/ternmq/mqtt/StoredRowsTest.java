@@ -3,7 +3,6 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.broker.core.IgnoredOutcome;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.protocol.naming.SettingKey;
@@ -11,6 +10,7 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +93,7 @@ class StoredRowsTest {
         String filler = "x".repeat(60_000);
         for (int i = 0; i < 510; i++) {
             Command command =
-                    StateCommands.putSetting(new SettingKey("test", "filler-" + i), filler, new IgnoredOutcome<>());
+                    StateCommands.putSetting(new SettingKey("test", "filler-" + i), filler, Outcome.ignored());
             await().pollDelay(Duration.ZERO)
                     .pollInSameThread()
                     .until(() -> server.broker().shard().submit(command));

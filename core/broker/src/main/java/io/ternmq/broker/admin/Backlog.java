@@ -103,18 +103,15 @@ public final class Backlog {
     /** Returns one row per group and topic with committed offsets, in no particular order. */
     public synchronized List<Lag> lags() {
         storeTimeCache.beginRound();
-        Map<Queue, Leased> leased = shard.execute(outcome -> new StateCommand<Map<Queue, Leased>>(
-                false,
-                decision -> {
-                    Map<Queue, Leased> all = new HashMap<>();
-                    decision.state()
-                            .leases()
-                            .forEach(queue -> all.put(
-                                    new Queue(queue.group(), queue.topic(), queue.queueId()),
-                                    new Leased(queue.nextOffset(), queue.open().size())));
-                    return all;
-                },
-                outcome));
+        Map<Queue, Leased> leased = shard.execute(outcome -> StateCommand.read(outcome, decision -> {
+            Map<Queue, Leased> all = new HashMap<>();
+            decision.state()
+                    .leases()
+                    .forEach(queue -> all.put(
+                            new Queue(queue.group(), queue.topic(), queue.queueId()),
+                            new Leased(queue.nextOffset(), queue.open().size())));
+            return all;
+        }));
         List<Lag> lags = new ArrayList<>();
         int next = 0;
         while (next < Progress.PARTS) {

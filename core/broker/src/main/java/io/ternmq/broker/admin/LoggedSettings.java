@@ -38,8 +38,7 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
 
     @Override
     public <T> T change(Function<Edit, T> rule) {
-        return shard.execute(
-                outcome -> new StateCommand<>(true, decision -> rule.apply(new Records(decision)), outcome));
+        return shard.execute(outcome -> StateCommand.write(outcome, decision -> rule.apply(new Records(decision))));
     }
 
     private record Records(Decision decision) implements Edit {

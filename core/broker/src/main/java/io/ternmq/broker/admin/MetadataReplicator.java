@@ -114,15 +114,12 @@ public final class MetadataReplicator {
     private static void delete(ShardAccess shard, SettingKey marker, Deletions source, Deletion deletion) {
         Map<String, Long> newer = source.after(replicatedPosition(shard.catalog(), marker));
         newer.forEach((name, position) -> {
-            boolean unused = shard.<Boolean>execute(outcome -> new StateCommand<>(
-                    true,
-                    decision -> {
-                        decision.requireSpace(Decision.RECORDS_BYTES);
-                        decision.append(new SettingPut(marker, Long.toString(position)));
-                        deletion.decide(decision, name);
-                        return true;
-                    },
-                    outcome));
+            boolean unused = shard.<Boolean>execute(outcome -> StateCommand.write(outcome, decision -> {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                decision.append(new SettingPut(marker, Long.toString(position)));
+                deletion.decide(decision, name);
+                return true;
+            }));
         });
     }
 

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class PartitionScan {
     private static final int STEP_COUNT = 256;
     private static final int STEP_BYTES = 1024 * 1024;
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     /**
      * The maximum body size kept for a peeked message. A query buffers the next message of every partition, so the
@@ -124,7 +123,7 @@ final class PartitionScan {
                 }
                 return true;
             };
-            ReadResult unused = reader.read(queueNo, peeked.offset(), ONE, TagFilter.ALL, sink, scratch);
+            ReadResult unused = reader.read(queueNo, peeked.offset(), ReadLimits.ONE, TagFilter.ALL, sink, scratch);
         }
         return whole[0];
     }
@@ -162,7 +161,7 @@ final class PartitionScan {
         ReadResult result = reader.read(
                 queueNo,
                 at,
-                ONE,
+                ReadLimits.ONE,
                 tags,
                 (buffer, index, length, offset) -> offset == at && examine(buffer, index, length, offset),
                 scratch);

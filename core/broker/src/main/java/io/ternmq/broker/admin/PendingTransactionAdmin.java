@@ -26,8 +26,8 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
     @Override
     public List<Transaction> list(int countMax) {
         AdminErrors.checkCount(countMax);
-        List<HalfMessage> halves = shard.execute(outcome -> new StateCommand<>(
-                false, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax), outcome));
+        List<HalfMessage> halves = shard.execute(outcome -> StateCommand.read(
+                outcome, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax)));
         return halves.stream().map(this::view).toList();
     }
 
@@ -55,13 +55,10 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
 
     private void end(long id, boolean commit) {
         // a list, because a command's result cannot be null
-        List<HalfMessage> found = shard.execute(outcome -> new StateCommand<List<HalfMessage>>(
-                false,
-                decision -> {
-                    HalfMessage half = decision.state().halfMessages().get(id);
-                    return half == null ? List.of() : List.of(half);
-                },
-                outcome));
+        List<HalfMessage> found = shard.execute(outcome -> StateCommand.read(outcome, decision -> {
+            HalfMessage half = decision.state().halfMessages().get(id);
+            return half == null ? List.of() : List.of(half);
+        }));
         if (found.isEmpty()) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_TRANSACTION, "transaction: " + id + " (expected: one that is still pending)");

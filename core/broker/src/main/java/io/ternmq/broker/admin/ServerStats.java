@@ -30,8 +30,8 @@ public final class ServerStats {
 
     public Waiting waiting() {
         Map<String, Long> timed = shard.execute(StateCommands::countTimers);
-        long undecided = shard.execute(outcome -> new StateCommand<Long>(
-                false, decision -> (long) decision.state().halfMessages().count(), outcome));
+        long undecided = shard.execute(outcome -> StateCommand.read(
+                outcome, decision -> (long) decision.state().halfMessages().count()));
         Map<String, Long> deadLetters = new TreeMap<>();
         Map<String, Long> buried = new TreeMap<>();
         for (Topic topic : shard.catalog().topics()) {

@@ -281,8 +281,8 @@ public final class Topics implements TopicAdmin {
         long timerBytes = 0;
         for (Topic topic : shard.catalog().topics()) {
             if (WaitingTopics.contains(topic.name())) {
-                long[] delivered = shard.execute(outcome -> new StateCommand<>(
-                        false, decision -> WaitingTopics.delivered(topic, decision.state()), outcome));
+                long[] delivered = shard.execute(outcome ->
+                        StateCommand.read(outcome, decision -> WaitingTopics.delivered(topic, decision.state())));
                 timerBytes += bytes(topic, queueId -> delivered[queueId]);
             } else {
                 all.add(new StorageUse.TopicBytes(topic.name(), purpose(topic.name()), bytes(topic, queueId -> 0)));

@@ -8,6 +8,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.HeapBytes;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ public final class ConsumerRules {
         }
         try {
             GroupConfig created = GroupConfig.of(name);
-            broker.submitQuietly(StateCommands.putGroupIfAbsent(created, new IgnoredOutcome<>()));
+            broker.submitQuietly(StateCommands.putGroupIfAbsent(created, Outcome.ignored()));
             return created;
         } catch (IllegalArgumentException e) {
             return null;

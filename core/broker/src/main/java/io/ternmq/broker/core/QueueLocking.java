@@ -45,7 +45,7 @@ public final class QueueLocking {
      * @param queues distinct queues of existing topics
      */
     public Command lock(String group, String clientId, List<LockedQueue> queues, Outcome<Locked> outcome) {
-        return new StateCommand<>(true, decision -> decideLock(decision, group, clientId, queues), outcome);
+        return StateCommand.write(outcome, decision -> decideLock(decision, group, clientId, queues));
     }
 
     /** Authorizes the client and submits the lock command. */
@@ -70,27 +70,21 @@ public final class QueueLocking {
 
     /** Returns a command that releases those of the queues that the client holds. The result is their count. */
     public Command unlock(String group, String clientId, List<LockedQueue> queues, Outcome<Integer> outcome) {
-        return new StateCommand<>(
-                true,
-                decision -> {
-                    decision.requireSpace(Decision.RECORDS_BYTES);
-                    List<LockedQueue> freed = locks.unlock(group, clientId, queues);
-                    freed.forEach(queue -> deletePersisted(decision, new GroupQueue(group, queue)));
-                    return freed.size();
-                },
-                outcome);
+        return StateCommand.write(outcome, decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            List<LockedQueue> freed = locks.unlock(group, clientId, queues);
+            freed.forEach(queue -> deletePersisted(decision, new GroupQueue(group, queue)));
+            return freed.size();
+        });
     }
 
     Command removeExpired() {
-        return new StateCommand<>(
-                true,
-                decision -> {
-                    decision.requireSpace(Decision.RECORDS_BYTES);
-                    List<GroupQueue> expired = locks.removeExpired();
-                    expired.forEach(queue -> deletePersisted(decision, queue));
-                    return expired.size();
-                },
-                new IgnoredOutcome<>());
+        return StateCommand.write(Outcome.ignored(), decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            List<GroupQueue> expired = locks.removeExpired();
+            expired.forEach(queue -> deletePersisted(decision, queue));
+            return expired.size();
+        });
     }
 
     /** Returns a command that restores the locks persisted in the log. */

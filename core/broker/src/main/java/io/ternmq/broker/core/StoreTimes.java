@@ -10,8 +10,6 @@ import io.ternmq.shard.Shard;
 public final class StoreTimes {
     public static final long NONE = -1;
 
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
-
     private final Shard shard;
     private final ReadScratch scratch;
     private final MessageRecord record = new MessageRecord();
@@ -41,7 +39,7 @@ public final class StoreTimes {
                 .read(
                         queueNo,
                         offset,
-                        ONE,
+                        ReadLimits.ONE,
                         TagFilter.ALL,
                         (buffer, index, length, readOffset) -> {
                             storedMs[0] = record.wrap(buffer, index, length).storeTimestamp();

@@ -22,6 +22,7 @@ import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.FoundRecord;
@@ -90,8 +91,8 @@ public final class ConsumeService {
         if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
-            boolean unused = client.submit(broker.queueOwnership()
-                    .commit(offset, claim, new IgnoredOutcome<>())); // a lost commit is repeated soon
+            boolean unused = client.submit(
+                    broker.queueOwnership().commit(offset, claim, Outcome.ignored())); // a lost commit is repeated soon
         }
     }
 
@@ -185,13 +186,13 @@ public final class ConsumeService {
         if (member != null) {
             broker.membership().leaveConsumers(member, group);
             boolean unused =
-                    client.submit(broker.shard().leases().leave(group, member.remoteAddress(), new IgnoredOutcome<>()));
+                    client.submit(broker.shard().leases().leave(group, member.remoteAddress(), Outcome.ignored()));
         }
     }
 
     /** Removes the client from one canary lane of a topic. The client stays a member of the group. */
     public void leave(Client client, String group, String topic, LaneMember lane) {
-        boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, new IgnoredOutcome<>()));
+        boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, Outcome.ignored()));
     }
 
     public SettlementService settlements() {

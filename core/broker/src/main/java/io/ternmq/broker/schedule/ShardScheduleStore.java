@@ -120,14 +120,11 @@ public final class ShardScheduleStore implements ScheduleStore {
     }
 
     private boolean change(Consumer<Decision> change) {
-        return write(() -> shard.<Boolean>execute(outcome -> new StateCommand<>(
-                true,
-                decision -> {
-                    decision.requireSpace(Decision.RECORDS_BYTES + ScheduleDefinition.BODY_BYTES_MAX * 2L);
-                    change.accept(decision);
-                    return true;
-                },
-                outcome)));
+        return write(() -> shard.<Boolean>execute(outcome -> StateCommand.write(outcome, decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES + ScheduleDefinition.BODY_BYTES_MAX * 2L);
+            change.accept(decision);
+            return true;
+        })));
     }
 
     private boolean write(Supplier<?> write) {

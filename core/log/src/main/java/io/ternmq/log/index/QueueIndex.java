@@ -301,6 +301,11 @@ public final class QueueIndex implements AutoCloseable {
         return views.copy(queueNo, fromOffset, countMax, dst);
     }
 
+    /** Copies the index entry at exactly this offset, and returns whether a message exists there. */
+    public boolean copyOne(int queueNo, long offset, IndexEntries into) {
+        return copy(queueNo, offset, 1, into) == 1 && into.firstOffset() == offset && !into.isHole(0);
+    }
+
     /**
      * Frees blocks whose entries all precede the log start. Shard thread only.
      *

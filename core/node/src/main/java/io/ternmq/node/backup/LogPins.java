@@ -54,13 +54,10 @@ final class LogPins implements AutoCloseable {
             long start = source.stats().startPosition();
             // The command confirms the leadership, and commits the offsets and everything decided before it.
             long timeMs = new ShardAccess(shard.broker())
-                    .<Long>execute(outcome -> new StateCommand<>(
-                            false,
-                            decision -> {
-                                decision.progress().requestFlush();
-                                return decision.nowMs();
-                            },
-                            outcome));
+                    .<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
+                        decision.progress().requestFlush();
+                        return decision.nowMs();
+                    }));
             LogPin log;
             try {
                 log = source.pinLog();

@@ -12,6 +12,7 @@ import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.Leases;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Rece
         for (Delivery delivery : result.deliveries()) {
             // if the shard is too busy to release the lease, the lease simply expires
             boolean unused =
-                    client.submit(leases.revertDelivery(delivery.lease().handle(), 0, new IgnoredOutcome<>()));
+                    client.submit(leases.revertDelivery(delivery.lease().handle(), 0, Outcome.ignored()));
         }
     }
 

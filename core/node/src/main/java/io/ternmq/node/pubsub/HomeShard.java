@@ -87,7 +87,7 @@ final class HomeShard {
                     .ifPresent(decision::append);
             return highest;
         };
-        submit(client, new StateCommand<>(true, raise, new LoopCallback<>(client, opened)), callback);
+        submit(client, StateCommand.write(new LoopCallback<>(client, opened), raise), callback);
     }
 
     private static long storedEpoch(Decision decision) {

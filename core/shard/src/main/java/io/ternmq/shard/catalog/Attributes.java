@@ -8,6 +8,7 @@ import io.ternmq.protocol.naming.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Validates topic and group attributes. Attributes that would have no effect are rejected by name. */
@@ -65,18 +66,14 @@ public final class Attributes {
         return firstProblem(group.attributes(), current, Attributes::groupProblem);
     }
 
-    /** Returns an error message for one attribute, or null if it is valid. */
-    private interface Check {
-        @Nullable
-        String problem(String name, String value);
-    }
-
     private static @Nullable String firstProblem(
-            Map<String, String> attributes, Map<String, String> current, Check check) {
+            Map<String, String> attributes,
+            Map<String, String> current,
+            BiFunction<String, String, @Nullable String> check) {
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             String problem = attribute.getValue().equals(current.get(attribute.getKey()))
                     ? null
-                    : check.problem(attribute.getKey(), attribute.getValue());
+                    : check.apply(attribute.getKey(), attribute.getValue());
             if (problem != null) {
                 return problem;
             }

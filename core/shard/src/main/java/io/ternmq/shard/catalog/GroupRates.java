@@ -2,7 +2,6 @@ package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.limit.Rate;
 import org.jspecify.annotations.Nullable;
-
 /**
  * A group's delivery rate limits, read from its attributes.
  *
@@ -45,12 +44,8 @@ public record GroupRates(Rate group, Rate client) {
                 return value;
             }
         } catch (NumberFormatException e) {
-            throw invalid(name, text, e);
+            // rejected below
         }
-        throw invalid(name, text, null);
-    }
-
-    private static IllegalArgumentException invalid(String name, String text, @Nullable Exception cause) {
-        return new IllegalArgumentException(name + ": '" + text + "' (expected: an integer, 1 or more)", cause);
+        throw new IllegalArgumentException(name + ": '" + text + "' (expected: an integer, 1 or more)");
     }
 }

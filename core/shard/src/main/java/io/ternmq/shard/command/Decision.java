@@ -5,9 +5,12 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
+import java.util.Objects;
 
 /** The execution context of a command: the state it reads and the sink for its records. Shard thread only. */
 public interface Decision {
@@ -90,6 +93,14 @@ public interface Decision {
 
     /** Appends a state change to the log and applies it. */
     void append(ControlRecord record);
+
+    /** Returns a topic that the shard itself writes to. Creates it if it is missing, whatever the memory budget. */
+    default Topic ensureTopic(TopicConfig config) {
+        if (state().topics().get(config.name()) == null) {
+            state().topics().decidePut(config).ifPresent(this::append);
+        }
+        return Objects.requireNonNull(state().topics().get(config.name()));
+    }
 
     /** Appends a message to a queue and stores the offset and position in the message. */
     void append(EncodedMessage message, int queueNo);

@@ -19,4 +19,15 @@ public interface Outcome<T> {
     default void onUnknown(String detail) {
         onRejected(ErrorCode.OUTCOME_UNKNOWN, detail);
     }
+
+    /** Returns an outcome that does nothing, for fire-and-forget commands. */
+    static <T> Outcome<T> ignored() {
+        return new Outcome<>() {
+            @Override
+            public void onCommitted(T result) {}
+
+            @Override
+            public void onRejected(ErrorCode errorCode, String detail) {}
+        };
+    }
 }

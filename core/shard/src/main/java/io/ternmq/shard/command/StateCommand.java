@@ -2,23 +2,32 @@ package io.ternmq.shard.command;
 
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command that reads or changes state through a function and completes with its result. See {@link StateCommands}.
  */
-public final class StateCommand<T> extends Command {
+public final class StateCommand<T> extends OutcomeCommand<T> {
     private final Function<Decision, T> rule;
     private final boolean writes;
-    private final Outcome<T> outcome;
     private @Nullable T result;
 
+    /** Returns a command whose rule appends nothing, so that it also runs on a read-only shard. */
+    public static <T> Command read(Outcome<T> outcome, Function<Decision, T> rule) {
+        return new StateCommand<>(false, rule, outcome);
+    }
+
     /** The rule rejects by throwing {@link RejectedException}, which discards its appends. */
-    public StateCommand(boolean writes, Function<Decision, T> rule, Outcome<T> outcome) {
+    public static <T> Command write(Outcome<T> outcome, Function<Decision, T> rule) {
+        return new StateCommand<>(true, rule, outcome);
+    }
+
+    private StateCommand(boolean writes, Function<Decision, T> rule, Outcome<T> outcome) {
+        super(outcome);
         this.writes = writes;
         this.rule = rule;
-        this.outcome = outcome;
     }
 
     @Override
@@ -35,20 +44,7 @@ public final class StateCommand<T> extends Command {
     }
 
     @Override
-    protected void onCommitted() {
-        if (result == null) {
-            throw new IllegalStateException("committed before it was decided");
-        }
-        outcome.onCommitted(result);
-    }
-
-    @Override
-    protected void onRejected(ErrorCode reason, String detail) {
-        outcome.onRejected(reason, detail);
-    }
-
-    @Override
-    protected void onUnknown(String detail) {
-        outcome.onUnknown(detail);
+    protected T result() {
+        return Objects.requireNonNull(result, "committed before it was decided");
     }
 }

@@ -39,48 +39,38 @@ public final class StateCommands {
 
     /** Creates or updates a topic. The result is the current topic. */
     public static Command putTopic(TopicConfig config, Outcome<Topic> outcome) {
-        return new StateCommand<>(true, d -> putTopic(d, config), outcome);
+        return StateCommand.write(outcome, d -> putTopic(d, config));
     }
 
     /** Creates a topic unless it exists. The result is the current topic. */
     public static Command putTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    Topic existing = d.state().topics().get(config.name());
-                    return existing == null ? putTopic(d, config) : existing;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            Topic existing = d.state().topics().get(config.name());
+            return existing == null ? putTopic(d, config) : existing;
+        });
     }
 
     /** Like {@link #putTopicIfAbsent}, for the few internal topics, which the memory budget never rejects. */
     public static Command putInternalTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    if (d.state().topics().get(config.name()) == null) {
-                        d.state().topics().decidePut(config).ifPresent(record -> append(d, record));
-                    }
-                    return Objects.requireNonNull(d.state().topics().get(config.name()));
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            if (d.state().topics().get(config.name()) == null) {
+                d.requireSpace(Decision.RECORDS_BYTES);
+            }
+            return d.ensureTopic(config);
+        });
     }
 
     /** Deletes a topic with its messages and consumer offsets. The result is whether it existed. */
     public static Command deleteTopic(String topic, Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    if (Names.isSystemTopic(topic)) {
-                        throw new RejectedException(
-                                ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
-                    }
-                    var deleted = d.state().topics().decideDelete(topic);
-                    deleted.ifPresent(record -> append(d, record));
-                    d.progress().discardTopic(topic);
-                    return deleted.isPresent();
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            if (Names.isSystemTopic(topic)) {
+                throw new RejectedException(ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
+            }
+            var deleted = d.state().topics().decideDelete(topic);
+            deleted.ifPresent(record -> append(d, record));
+            d.progress().discardTopic(topic);
+            return deleted.isPresent();
+        });
     }
 
     /**
@@ -90,33 +80,28 @@ public final class StateCommands {
      */
     public static Command putGroup(GroupConfig config, Outcome<GroupConfig> outcome) {
         GroupRates unused = GroupRates.of(config);
-        return new StateCommand<>(true, d -> putGroup(d, config), outcome);
+        return StateCommand.write(outcome, d -> putGroup(d, config));
     }
 
     /** Creates a group unless it exists. The result is the current configuration. */
     public static Command putGroupIfAbsent(GroupConfig config, Outcome<GroupConfig> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    GroupConfig existing = d.state().groups().get(config.name());
-                    return existing == null ? putGroup(d, config) : existing;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            GroupConfig existing = d.state().groups().get(config.name());
+            return existing == null ? putGroup(d, config) : existing;
+        });
     }
 
     /** Deletes a group's configuration and optionally its offsets. The result is whether the group existed. */
     public static Command deleteGroup(String group, boolean withProgress, Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    var deleted = d.state().groups().decideDelete(group);
-                    deleted.ifPresent(record -> append(d, record));
-                    if (withProgress) {
-                        deleteProgress(d, group);
-                    }
-                    return deleted.isPresent();
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            var deleted = d.state().groups().decideDelete(group);
+            deleted.ifPresent(record -> append(d, record));
+            if (withProgress) {
+                d.state().progress().decideDelete(group, "").ifPresent(record -> append(d, record));
+                d.progress().discardGroup(group);
+            }
+            return deleted.isPresent();
+        });
     }
 
     /**
@@ -125,18 +110,15 @@ public final class StateCommands {
      * the queue is leased, this acts like {@link #resetOffsets} and ends all leases on the queue.
      */
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    checkPending(d, offset);
-                    if (d.progress().isLeased(offset)) {
-                        seek(d, List.of(offset));
-                    } else {
-                        d.progress().seek(offset);
-                    }
-                    return offset;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            checkPending(d, offset);
+            if (d.progress().isLeased(offset)) {
+                seek(d, List.of(offset));
+            } else {
+                d.progress().seek(offset);
+            }
+            return offset;
+        });
     }
 
     /**
@@ -144,27 +126,21 @@ public final class StateCommands {
      * undo what the group's lease consumers have acknowledged in the meantime.
      */
     public static Command reportOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    checkPending(d, offset);
-                    d.progress().report(offset);
-                    return offset;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            checkPending(d, offset);
+            d.progress().report(offset);
+            return offset;
+        });
     }
 
     /** Resets consumer offsets on an operator's request. Durable on completion. */
     public static Command resetOffsets(List<CommittedOffset> offsets, Outcome<List<CommittedOffset>> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    offsets.forEach(offset -> checkOffset(d, offset));
-                    admitOffsets(d, offsets);
-                    seek(d, offsets);
-                    return offsets;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            offsets.forEach(offset -> checkOffset(d, offset));
+            admitOffsets(d, offsets);
+            seek(d, offsets);
+            return offsets;
+        });
     }
 
     private static void seek(Decision decision, List<CommittedOffset> offsets) {
@@ -175,7 +151,7 @@ public final class StateCommands {
 
     /** Reads consumer offsets. The function runs on the shard thread and must be fast. */
     public static <T> Command readProgress(Function<PendingProgress, T> query, Outcome<T> outcome) {
-        return new StateCommand<>(false, d -> query.apply(d.progress()), outcome);
+        return StateCommand.read(outcome, d -> query.apply(d.progress()));
     }
 
     /**
@@ -183,30 +159,24 @@ public final class StateCommands {
      * itself if there is none.
      */
     public static Command locateHalfMessage(long id, Outcome<Long> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    HalfMessage half = d.state().halfMessages().get(id);
-                    return half == null ? id : half.position();
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            HalfMessage half = d.state().halfMessages().get(id);
+            return half == null ? id : half.position();
+        });
     }
 
     /** Counts pending timers by topic. */
     public static Command countTimers(Outcome<Map<String, Long>> outcome) {
-        return new StateCommand<>(false, d -> d.state().timers().pendingCounts(), outcome);
+        return StateCommand.read(outcome, d -> d.state().timers().pendingCounts());
     }
 
     /** Sets a key-value setting. The result is the value. */
     public static Command putSetting(SettingKey key, String value, Outcome<String> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    admitSetting(d, key, value);
-                    d.state().settings().decidePut(key, value).ifPresent(record -> append(d, record));
-                    return value;
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            admitSetting(d, key, value);
+            d.state().settings().decidePut(key, value).ifPresent(record -> append(d, record));
+            return value;
+        });
     }
 
     /** Returns the rule that sets a key-value setting atomically with a message. */
@@ -245,14 +215,11 @@ public final class StateCommands {
 
     /** Deletes a key-value setting. The result is whether it existed. */
     public static Command deleteSetting(SettingKey key, Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> {
-                    var deleted = d.state().settings().decideDelete(key);
-                    deleted.ifPresent(record -> append(d, record));
-                    return deleted.isPresent();
-                },
-                outcome);
+        return StateCommand.write(outcome, d -> {
+            var deleted = d.state().settings().decideDelete(key);
+            deleted.ifPresent(record -> append(d, record));
+            return deleted.isPresent();
+        });
     }
 
     private static Topic putTopic(Decision decision, TopicConfig config) {
@@ -337,11 +304,6 @@ public final class StateCommands {
         if (problem != null) {
             throw new RejectedException(ErrorCode.ILLEGAL, problem);
         }
-    }
-
-    private static void deleteProgress(Decision decision, String group) {
-        decision.state().progress().decideDelete(group, "").ifPresent(record -> append(decision, record));
-        decision.progress().discardGroup(group);
     }
 
     private static void append(Decision decision, ControlRecord record) {

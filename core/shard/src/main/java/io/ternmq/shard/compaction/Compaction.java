@@ -235,9 +235,7 @@ public final class Compaction implements Relocator {
     private long move(Decision decision, int queueNo, long offset, long before) {
         boolean exists =
                 (movesAll ? state.topics().isLive(queueNo) : state.topics().isCompacted(queueNo))
-                        && log.queues().copy(queueNo, offset, 1, entry) == 1
-                        && entry.firstOffset() == offset
-                        && !entry.isHole(0)
+                        && log.queues().copyOne(queueNo, offset, entry)
                         && entry.position(0) < before;
         if (!exists) {
             return 0;

@@ -26,10 +26,4 @@ public final class DelayRule {
         properties.put(PropertyNames.REAL_TOPIC, topic);
         properties.put(PropertyNames.REAL_QUEUE_ID, Integer.toString(queueId));
     }
-
-    /** Removes the destination properties. Consumers still see the delay level. */
-    static void undelay(Map<String, String> properties) {
-        properties.remove(PropertyNames.REAL_TOPIC);
-        properties.remove(PropertyNames.REAL_QUEUE_ID);
-    }
 }

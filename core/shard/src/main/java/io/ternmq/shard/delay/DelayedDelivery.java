@@ -6,7 +6,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.copy.UndeliveredMessages;
+import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.state.ShardState;
 import java.util.Arrays;
 import java.util.Objects;
@@ -22,22 +22,17 @@ public final class DelayedDelivery {
 
     private final CommitLog log;
     private final ShardState state;
-    private final UndeliveredMessages undelivered;
+    private final DueDelivery delivery;
     private final DueMessages dueMessages;
     private final long[] dueMs = new long[DelayLevels.LEVEL_MAX + 1];
     private final IndexEntries entry = new IndexEntries(1);
     private int[] queueNos = new int[0];
 
-    /**
-     * @param dropped notified of messages whose topic or queue no longer exists
-     * @param undelivered keeps messages whose delivery fails
-     */
-    public DelayedDelivery(
-            CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
+    public DelayedDelivery(CommitLog log, ShardState state, DueDelivery delivery) {
         this.log = log;
         this.state = state;
-        this.undelivered = undelivered;
-        this.dueMessages = new DueMessages(log, dropped, undelivered);
+        this.delivery = delivery;
+        this.dueMessages = new DueMessages(log, delivery);
         Arrays.fill(dueMs, NONE);
     }
 
@@ -92,7 +87,7 @@ public final class DelayedDelivery {
                 Command command = new DeliverLevel(this, level);
                 executor.accept(command);
                 if (command.isRejected()) {
-                    setDueTime(level, undelivered.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS);
+                    setDueTime(level, delivery.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS);
                 }
                 count++;
             }

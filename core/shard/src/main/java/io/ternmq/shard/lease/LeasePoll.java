@@ -39,20 +39,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
             boolean ordered,
             boolean withRetries,
             long deadlineMs,
-            LaneMember member) {
-        /** Creates a request for a consumer without a canary lane. */
-        public Request(
-                String group,
-                String topic,
-                int queueId,
-                boolean fromLatest,
-                IntPredicate tagFilter,
-                boolean ordered,
-                boolean withRetries,
-                long deadlineMs) {
-            this(group, topic, queueId, fromLatest, tagFilter, ordered, withRetries, deadlineMs, LaneMember.BASE);
-        }
-    }
+            LaneMember member) {}
 
     private final Leases leases;
     private final Request request;

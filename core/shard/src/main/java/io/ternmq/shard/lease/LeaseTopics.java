@@ -122,6 +122,10 @@ final class LeaseTopics {
         return groups.getOrDefault(group, Map.of()).values().stream();
     }
 
+    private Stream<TopicLeases> all() {
+        return groups.values().stream().flatMap(topics -> topics.values().stream());
+    }
+
     void forEachQueue(Consumer<QueueLeases> action) {
         forEach(topic -> topic.queues().forEach(action));
     }
@@ -198,10 +202,7 @@ final class LeaseTopics {
 
     /** Ends the leases whose message or target topic was deleted, and evicts idle queues. */
     void sweep(ShardState state, long nowMs) {
-        List<QueueLeases> all = groups.values().stream()
-                .flatMap(topics -> topics.values().stream())
-                .flatMap(topic -> topic.queues().stream())
-                .toList();
+        List<QueueLeases> all = all().flatMap(topic -> topic.queues().stream()).toList();
         for (QueueLeases queue : all) {
             queue.sweep(log.queues(), name -> state.topics().get(name) != null);
             dropIfIdle(queue, nowMs);
@@ -246,8 +247,7 @@ final class LeaseTopics {
 
     /** Returns the group's topics that have waiting requests. */
     Stream<TopicLeases> waitedFor(String group) {
-        return groups.getOrDefault(group, Map.of()).values().stream()
-                .filter(topic -> !topic.waiting().isEmpty());
+        return ofGroup(group).filter(topic -> !topic.waiting().isEmpty());
     }
 
     private void drop(QueueLeases queue) {
@@ -278,8 +278,7 @@ final class LeaseTopics {
     /** Applies a control record, and returns the waiting requests whose topic or group state it deleted. */
     List<LeasePoll> applied(ControlRecord record) {
         if (record instanceof LeasesForgotten forgotten) {
-            TopicLeases topic = get(forgotten.group(), forgotten.topic());
-            QueueLeases queue = topic == null ? null : topic.queue(forgotten.queueId());
+            QueueLeases queue = get(new QueueRef(forgotten.group(), forgotten.topic(), forgotten.queueId()));
             if (queue != null) {
                 queue.topic().onLeasesDiscarded(queue);
                 claim(queue).revoke();
@@ -324,10 +323,7 @@ final class LeaseTopics {
     }
 
     private List<LeasePoll> drop(Predicate<TopicLeases> condition) {
-        List<TopicLeases> removed = groups.values().stream()
-                .flatMap(topics -> topics.values().stream())
-                .filter(condition)
-                .toList();
+        List<TopicLeases> removed = all().filter(condition).toList();
         List<LeasePoll> waiting = new ArrayList<>();
         for (TopicLeases topic : removed) {
             waiting.addAll(topic.waiting());

@@ -120,7 +120,7 @@ public final class LeasedMessageReader implements RecordSink {
                 deliveryPlan.leased(), offsets[next], index, length, attempts(), reconsumeTimes);
         return switch (sink.accept(message, lease)) {
             case TAKEN -> {
-                delivered();
+                deliveryPlan.sent().addLong(offsets[next]);
                 yield true;
             }
             case UNWANTED -> {
@@ -130,10 +130,6 @@ public final class LeasedMessageReader implements RecordSink {
             case UNFIT -> true;
             case FULL -> false;
         };
-    }
-
-    private void delivered() {
-        deliveryPlan.sent().addLong(offsets[next]);
     }
 
     private int attempts() {

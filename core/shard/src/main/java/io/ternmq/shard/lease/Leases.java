@@ -92,7 +92,7 @@ public final class Leases {
 
     /** Acknowledges the messages still held under the handle. */
     public Command acknowledge(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(true, d -> acknowledge(handle, d), outcome);
+        return StateCommand.write(outcome, d -> acknowledge(handle, d));
     }
 
     /**
@@ -102,7 +102,7 @@ public final class Leases {
      * @param outcome receives the status and the new pop time, which invalidates earlier handles
      */
     public Command change(LeaseHandle handle, long invisibleMs, Outcome<ChangedLease> outcome) {
-        return new StateCommand<>(true, d -> change(handle, invisibleMs, d), outcome);
+        return StateCommand.write(outcome, d -> change(handle, invisibleMs, d));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class Leases {
      * @param outcome as for {@link #change}
      */
     public Command nack(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
-        return new StateCommand<>(true, d -> nack(handle, delayMs, retryMax, d), outcome);
+        return StateCommand.write(outcome, d -> nack(handle, delayMs, retryMax, d));
     }
 
     /**
@@ -122,11 +122,10 @@ public final class Leases {
      * not count as an attempt.
      */
     public Command revertDelivery(LeaseHandle handle, long delayMs, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(
-                true,
+        return StateCommand.write(
+                outcome,
                 d -> settle(
-                        handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)),
-                outcome);
+                        handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)));
     }
 
     /**
@@ -134,18 +133,16 @@ public final class Leases {
      * one retry topic. The messages become available immediately, and this delivery does not count as an attempt.
      */
     public Command reserveForTopic(LeaseHandle handle, String topic, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())),
-                outcome);
+        return StateCommand.write(
+                outcome,
+                d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())));
     }
 
     /** Dead-letters leased messages without counting this delivery as an attempt. */
     public Command deadLetterUndelivered(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())),
-                outcome);
+        return StateCommand.write(
+                outcome,
+                d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())));
     }
 
     /**
@@ -154,10 +151,8 @@ public final class Leases {
      * @param failure a one-line reason, or empty
      */
     public Command deadLetter(LeaseHandle handle, String failure, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(
-                true,
-                d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)),
-                outcome);
+        return StateCommand.write(
+                outcome, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)));
     }
 
     /**
@@ -167,13 +162,10 @@ public final class Leases {
      * @param outcome always receives true
      */
     public Command leave(String group, String member, Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    lanes.leave(group, member);
-                    return true;
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            lanes.leave(group, member);
+            return true;
+        });
     }
 
     /**
@@ -182,13 +174,10 @@ public final class Leases {
      * @param outcome always receives true
      */
     public Command leaveLane(String group, String topic, LaneMember member, Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    lanes.leave(group, topic, member);
-                    return true;
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            lanes.leave(group, topic, member);
+            return true;
+        });
     }
 
     /**
@@ -198,7 +187,7 @@ public final class Leases {
      * @param outcome whether the member now owns the queue; if not, it may retry shortly
      */
     public Command assignToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
-        return new StateCommand<>(false, d -> readers.assign(queue, member, d), outcome);
+        return StateCommand.read(outcome, d -> readers.assign(queue, member, d));
     }
 
     /**
@@ -208,13 +197,10 @@ public final class Leases {
      * @param outcome always receives true
      */
     public Command releaseHeld(Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    topics.forEachQueue(QueueLeases::releaseHeld);
-                    return true;
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            topics.forEachQueue(QueueLeases::releaseHeld);
+            return true;
+        });
     }
 
     /**
@@ -222,13 +208,10 @@ public final class Leases {
      * hide its messages for a whole lease.
      */
     public Command stopDelivery(Outcome<Boolean> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    waits.stop();
-                    return true;
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            waits.stop();
+            return true;
+        });
     }
 
     /** Changes the in-flight message limit across all groups. Thread-safe. */
@@ -238,8 +221,8 @@ public final class Leases {
 
     /** Lists up to {@code countMax} in-flight messages of a group across all topics, oldest delivery first. */
     public Command list(String group, int countMax, Outcome<List<LeaseSnapshot>> outcome) {
-        return new StateCommand<>(
-                false,
+        return StateCommand.read(
+                outcome,
                 d -> topics.ofGroup(group)
                         .flatMap(topic -> topic.queues().stream())
                         .flatMap(QueueLeases::open)
@@ -247,47 +230,37 @@ public final class Leases {
                         .sorted(Comparator.comparingLong(MessageLease::popTimeMs))
                         .limit(countMax)
                         .map(MessageLease::view)
-                        .toList(),
-                outcome);
+                        .toList());
     }
 
     /** Looks up a message's lease. The result is empty if the message is not in flight. */
     public Command find(QueueRef queue, long offset, Outcome<Optional<LeaseSnapshot>> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    QueueLeases leases = topics.get(queue);
-                    MessageLease messageLease = leases == null ? null : leases.lease(offset);
-                    return Optional.ofNullable(messageLease).map(MessageLease::view);
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            QueueLeases leases = topics.get(queue);
+            MessageLease messageLease = leases == null ? null : leases.lease(offset);
+            return Optional.ofNullable(messageLease).map(MessageLease::view);
+        });
     }
 
     /** Finds the first offset never delivered to the group; 0 if the group does not lease the queue. */
     public Command deliveredUpTo(QueueRef queue, Outcome<Long> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    QueueLeases leases = topics.get(queue);
-                    return leases == null ? 0L : leases.nextOffset();
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            QueueLeases leases = topics.get(queue);
+            return leases == null ? 0L : leases.nextOffset();
+        });
     }
 
     /** Counts the in-flight messages of all groups. */
     public Command countInFlight(Outcome<Integer> outcome) {
-        return new StateCommand<>(false, d -> inFlight.count(), outcome);
+        return StateCommand.read(outcome, d -> inFlight.count());
     }
 
     /** Counts a group's waiting requests on a topic. */
     public Command countWaiting(String group, String topic, Outcome<Integer> outcome) {
-        return new StateCommand<>(
-                false,
-                d -> {
-                    TopicLeases known = topics.get(group, topic);
-                    return known == null ? 0 : known.waiting().size();
-                },
-                outcome);
+        return StateCommand.read(outcome, d -> {
+            TopicLeases known = topics.get(group, topic);
+            return known == null ? 0 : known.waiting().size();
+        });
     }
 
     // ---------------------------------------------------------------- shard thread
@@ -520,6 +493,6 @@ public final class Leases {
             changedLease[0] = messageLease;
         });
         MessageLease messageLease = changedLease[0];
-        return messageLease == null ? new ChangedLease(status, 0) : new ChangedLease(status, messageLease.popTimeMs());
+        return new ChangedLease(status, messageLease == null ? 0 : messageLease.popTimeMs());
     }
 }

@@ -33,8 +33,7 @@ final class ReaderAdmission {
             decision.requireMemory(MemoryUse.LEASES, QueueClaims.growthBytes(ref.queueId()));
         }
         QueueClaim claim = claims.getOrAdd(ref.group(), ref.topic(), ref.queueId());
-        TopicLeases topic = topics.get(ref.group(), ref.topic());
-        QueueLeases queue = topic == null ? null : topic.queue(ref.queueId());
+        QueueLeases queue = topics.get(ref);
         if (queue != null && claim.isLeased()) {
             if (isInUse(queue, nowMs)) {
                 return false;

@@ -1,10 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadLimits;
-import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
@@ -19,14 +16,11 @@ import io.ternmq.shard.retry.EarlierAttempts;
 import io.ternmq.shard.retry.SendBackCopier;
 import java.util.Objects;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Copies failed messages to the group's retry or dead-letter topic. Shard thread only. */
 final class RetryCopier {
     /** A generous size estimate for the records written with a copy: lease changes and a new topic. */
     static final int OVERHEAD_BYTES = 512 * 1024;
-
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final CommitLog log;
     private final SendBackCopier sendBackCopier = new SendBackCopier();
@@ -94,7 +88,7 @@ final class RetryCopier {
     private Result copy(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying, Decision decision) {
         SendBackCopier.Copy copy;
         try {
-            copy = read(failed, copying);
+            copy = log.reader().readOne(failed.queueNo(), failed.offset(), scratch, copying);
         } catch (MalformedMessageException e) {
             return Result.TOO_LARGE;
         }
@@ -105,7 +99,7 @@ final class RetryCopier {
             return Result.NO_ROOM;
         }
         copiedBytes += copy.message().length();
-        Topic destination = topic(copy.destination(), decision);
+        Topic destination = decision.ensureTopic(copy.destination());
         Topic to = copy.topic().equals(destination.name())
                 ? destination
                 : decision.state().topics().get(copy.topic());
@@ -116,30 +110,5 @@ final class RetryCopier {
     /** Returns the total size of all copies so far. */
     long copiedBytes() {
         return copiedBytes;
-    }
-
-    private SendBackCopier.@Nullable Copy read(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying) {
-        SendBackCopier.@Nullable Copy[] copy = {null};
-        ReadResult unused = log.reader()
-                .read(
-                        failed.queueNo(),
-                        failed.offset(),
-                        ONE,
-                        TagFilter.ALL,
-                        (buffer, index, length, offset) -> {
-                            if (offset == failed.offset()) {
-                                copy[0] = copying.apply(new MessageRecord().wrap(buffer, index, length));
-                            }
-                            return true;
-                        },
-                        scratch);
-        return copy[0];
-    }
-
-    private static Topic topic(TopicConfig config, Decision decision) {
-        if (decision.state().topics().get(config.name()) == null) {
-            decision.state().topics().decidePut(config).ifPresent(decision::append);
-        }
-        return Objects.requireNonNull(decision.state().topics().get(config.name()));
     }
 }

@@ -18,7 +18,7 @@ public final class UnsentLeases {
     private final Leases leases;
     private final Consumer<Command> submit;
     private final String group;
-    private final List<LeasedMessages> releaseAll;
+    private final List<LeasedMessages> leasedByQueue;
     private final long popTimeMs;
 
     /**
@@ -29,14 +29,14 @@ public final class UnsentLeases {
         this.leases = leases;
         this.submit = submit;
         this.group = group;
-        this.releaseAll = command.leased();
+        this.leasedByQueue = command.leased();
         this.popTimeMs = command.popTimeMs();
     }
 
     /** Releases all leased messages, to become visible after the delay. */
     public void releaseAll(long delayMs) {
-        for (LeasedMessages leased : releaseAll) {
-            submit.accept(leases.revertDelivery(handle(leased, leased.offsets()), delayMs, new NoOpOutcome<>()));
+        for (LeasedMessages leased : leasedByQueue) {
+            submit.accept(leases.revertDelivery(handle(leased, leased.offsets()), delayMs, Outcome.ignored()));
         }
     }
 
@@ -51,33 +51,25 @@ public final class UnsentLeases {
         release(leased, deliveryPlan.overflow());
         if (!deliveryPlan.skipped().isEmpty()) {
             submit.accept(
-                    leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), new NoOpOutcome<>()));
+                    leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), Outcome.ignored()));
         }
         if (!deliveryPlan.exhausted().isEmpty()) {
             submit.accept(leases.deadLetterUndelivered(
-                    handle(leased, deliveryPlan.exhausted().toLongArray()), new NoOpOutcome<>()));
+                    handle(leased, deliveryPlan.exhausted().toLongArray()), Outcome.ignored()));
         }
         for (DeliveryPlan.Foreign foreign : deliveryPlan.foreign()) {
             LeaseHandle handle = handle(leased, new long[] {foreign.offset()});
-            submit.accept(leases.reserveForTopic(handle, foreign.topic(), new NoOpOutcome<>()));
+            submit.accept(leases.reserveForTopic(handle, foreign.topic(), Outcome.ignored()));
         }
     }
 
     private void release(LeasedMessages leased, LongArrayList offsets) {
         if (!offsets.isEmpty()) {
-            submit.accept(leases.revertDelivery(handle(leased, offsets.toLongArray()), 0, new NoOpOutcome<>()));
+            submit.accept(leases.revertDelivery(handle(leased, offsets.toLongArray()), 0, Outcome.ignored()));
         }
     }
 
     private LeaseHandle handle(LeasedMessages leased, long[] offsets) {
         return new LeaseHandle(new QueueRef(group, leased.topic(), leased.queueId()), offsets, popTimeMs);
-    }
-
-    private static final class NoOpOutcome<T> implements Outcome<T> {
-        @Override
-        public void onCommitted(T result) {}
-
-        @Override
-        public void onRejected(ErrorCode errorCode, String detail) {}
     }
 }

@@ -19,7 +19,7 @@ public final class Purge {
 
     /** Returns the command, whose result is the number of deleted offsets. Thread-safe. */
     public static Command of(String topic, QueueIndex queues, Outcome<Long> outcome) {
-        return new StateCommand<>(true, decision -> decide(topic, queues, decision), outcome);
+        return StateCommand.write(outcome, decision -> decide(topic, queues, decision));
     }
 
     private static long decide(String name, QueueIndex queues, Decision decision) {

@@ -92,7 +92,9 @@ public final class SendBackCopier {
         setFailure(properties, failure, nowMs);
         if (to.isDeadLetter()) {
             setDeadLetterOrigin(properties);
-            return immediately(record, TopicTemplate.deadLetterTopic(group.name()), 0, to, properties);
+            TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
+            EncodedMessage message = copy(record, destination.name(), 0, to, properties);
+            return new Copy(destination, destination.name(), 0, message, AppendRule.NONE);
         }
         return toRetryTopic(record, group, to, properties, nowMs);
     }
@@ -105,12 +107,21 @@ public final class SendBackCopier {
             long nowMs) {
         TopicConfig destination = TopicTemplate.retryTopic(group);
         int queueId = ThreadLocalRandom.current().nextInt(group.retryQueues());
+        String name = destination.name();
         if (to.delayMs() == 0) {
-            return immediately(record, destination, queueId, to, properties);
+            return new Copy(destination, name, queueId, copy(record, name, queueId, to, properties), AppendRule.NONE);
         }
-        return DelayLevels.levelOf(to.delayMs()) > 0
-                ? afterLevel(record, destination, queueId, to, properties)
-                : atTime(record, destination, queueId, to, properties, nowMs + to.delayMs());
+        int level = DelayLevels.levelOf(to.delayMs());
+        if (level > 0) {
+            DelayRule.delay(properties, name, queueId, level);
+            int levelQueueId = DelayLevels.queueId(level);
+            EncodedMessage message = copy(record, Names.SCHEDULE_TOPIC, levelQueueId, to, properties);
+            return new Copy(destination, Names.SCHEDULE_TOPIC, levelQueueId, message, AppendRule.NONE);
+        }
+        TimerKey key = new TimerKey(name, properties.getOrDefault(PropertyNames.UNIQUE_KEY, ""), nowMs + to.delayMs());
+        TimerRule.addDestination(properties, name, queueId, key.dueMs());
+        EncodedMessage message = copy(record, Names.TIMER_TOPIC, 0, to, properties);
+        return new Copy(destination, name, queueId, message, new PlaceTimer(key));
     }
 
     /**
@@ -175,51 +186,6 @@ public final class SendBackCopier {
                 properties.remove(PropertyNames.FAILURE);
             }
         }
-    }
-
-    private Copy immediately(
-            MessageRecord record,
-            TopicConfig destination,
-            int queueId,
-            RetryRule.Destination to,
-            Map<String, String> properties) {
-        return new Copy(
-                destination,
-                destination.name(),
-                queueId,
-                copy(record, destination.name(), queueId, to, properties),
-                AppendRule.NONE);
-    }
-
-    private Copy afterLevel(
-            MessageRecord record,
-            TopicConfig destination,
-            int queueId,
-            RetryRule.Destination to,
-            Map<String, String> properties) {
-        int level = DelayLevels.levelOf(to.delayMs());
-        DelayRule.delay(properties, destination.name(), queueId, level);
-        int waitingQueue = DelayLevels.queueId(level);
-        EncodedMessage message = copy(record, Names.SCHEDULE_TOPIC, waitingQueue, to, properties);
-        return new Copy(destination, Names.SCHEDULE_TOPIC, waitingQueue, message, AppendRule.NONE);
-    }
-
-    private Copy atTime(
-            MessageRecord record,
-            TopicConfig destination,
-            int queueId,
-            RetryRule.Destination to,
-            Map<String, String> properties,
-            long dueMs) {
-        TimerRule.addDestination(properties, destination.name(), queueId, dueMs);
-        String uniqueKey = properties.getOrDefault(PropertyNames.UNIQUE_KEY, "");
-        EncodedMessage message = copy(record, Names.TIMER_TOPIC, 0, to, properties);
-        return new Copy(
-                destination,
-                destination.name(),
-                queueId,
-                message,
-                new PlaceTimer(new TimerKey(destination.name(), uniqueKey, dueMs)));
     }
 
     private EncodedMessage copy(

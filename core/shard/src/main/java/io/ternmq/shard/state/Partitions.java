@@ -1,9 +1,9 @@
 package io.ternmq.shard.state;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Hash-partitions the state by name or position, so that a checkpoint can be written one part at a time between
@@ -17,11 +17,7 @@ final class Partitions {
 
     /** Returns one empty map per partition. */
     static <V> List<Map<String, V>> maps() {
-        List<Map<String, V>> maps = new ArrayList<>(COUNT);
-        for (int part = 0; part < COUNT; part++) {
-            maps.add(new HashMap<>());
-        }
-        return maps;
+        return Stream.<Map<String, V>>generate(HashMap::new).limit(COUNT).toList();
     }
 
     static int of(String name) {

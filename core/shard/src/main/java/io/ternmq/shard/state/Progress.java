@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +157,7 @@ public final class Progress {
 
     private static Stream<CommittedOffset> rows(String group, Map<String, long[]> topics) {
         return topics.entrySet().stream()
-                .flatMap(topic -> java.util.stream.IntStream.range(0, topic.getValue().length)
+                .flatMap(topic -> IntStream.range(0, topic.getValue().length)
                         .filter(queueId -> topic.getValue()[queueId] != NONE)
                         .mapToObj(queueId ->
                                 new CommittedOffset(group, topic.getKey(), queueId, topic.getValue()[queueId])));

@@ -6,21 +6,19 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.TimersFired;
 import io.ternmq.shard.record.TimersFired.TopicCount;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import org.agrona.DirectBuffer;
 
 /** Delivers the current second's due timers in order, and atomically records the progress. */
 final class FireTimers extends Command {
     private final TimedDelivery delivery;
     private final int slot;
     private final MessageRecord record = new MessageRecord();
-    private final MessageCopier copier = new MessageCopier();
     private final Map<String, Integer> counts = new TreeMap<>();
     private long bytes;
 
@@ -43,7 +41,9 @@ final class FireTimers extends Command {
             offset = order.nextOffset();
             if (!decision.state().timers().isCancelled(slot, offset)) {
                 delivery.messages().readOne(queueNo, offset, (buffer, index, length, at) -> {
-                    deliver(decision, queueNo, buffer, index, length, at);
+                    bytes += length;
+                    delivery.due().deliver(record.wrap(buffer, index, length), queueNo, at, decision);
+                    counts.merge(DueDelivery.topicOf(record), 1, Integer::sum);
                     return true;
                 });
             }
@@ -55,29 +55,6 @@ final class FireTimers extends Command {
                     .toList();
             decision.append(new TimersFired(dueMs, offset, topics));
         }
-    }
-
-    private void deliver(Decision decision, int queueNo, DirectBuffer buffer, int index, int length, long offset) {
-        record.wrap(buffer, index, length);
-        bytes += length;
-        delivery.undelivered().deliver(record, queueNo, offset, decision, () -> deliver(decision));
-        String topic = Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), "");
-        counts.merge(topic, 1, Integer::sum);
-    }
-
-    private void deliver(Decision decision) {
-        Map<String, String> properties = MessageCopier.properties(record);
-        String topicName = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
-        int queueId = (int) TimerRule.parseStored(properties.get(PropertyNames.REAL_QUEUE_ID), -1);
-        Topic topic = decision.state().topics().get(topicName);
-        if (topic == null || !topic.hasQueue(queueId)) {
-            delivery.dropped(topicName, queueId);
-            return;
-        }
-        TimerRule.removeDestination(properties);
-        MessageCopier.Changes changes =
-                new MessageCopier.Changes(topicName, queueId, record.reconsumeTimes(), properties);
-        decision.append(copier.copyWithFallback(record, changes), topic.queueNo(queueId));
     }
 
     @Override

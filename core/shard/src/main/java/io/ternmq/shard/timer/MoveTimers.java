@@ -48,7 +48,7 @@ final class MoveTimers extends Command {
         record.wrap(buffer, index, length);
         TimerKey key = TimerKey.of(record);
         isPlaced = false;
-        delivery.undelivered().deliver(record, delivery.queueNo(slot), offset, decision, () -> {
+        delivery.due().attempt(record, delivery.queueNo(slot), offset, decision, () -> {
             EncodedMessage unused = PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
             isPlaced = true;
         });

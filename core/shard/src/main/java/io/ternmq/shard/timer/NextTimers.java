@@ -12,9 +12,9 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * on, finest level first, until no remaining slot can hold a timer due before those already found. The scan restarts
  * if a coarse slot is cascaded into finer slots while it runs.
  */
-public final class NextTimers extends Command {
+public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
     /** The maximum number of results per query. */
     public static final int COUNT_MAX = 1_000;
 
@@ -41,13 +41,11 @@ public final class NextTimers extends Command {
     private static final int ENTRIES_PER_ITERATION = 16_384;
     private static final int RESTARTS_MAX = 8;
     private static final int COPIED_COUNT = 1_024;
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
     private static final ReadLimits SOME = new ReadLimits(READS_PER_ITERATION, 4 << 20, READS_PER_ITERATION);
 
     private final LogReader reader;
     private final QueueIndex queues;
     private final Wanted query;
-    private final Outcome<Found> outcome;
     private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
     private final MessageRecord record = new MessageRecord();
     private final TreeSet<PendingTimer> nearest = new TreeSet<>(Comparator.comparingLong(PendingTimer::dueMs)
@@ -77,10 +75,9 @@ public final class NextTimers extends Command {
      * A pending timer.
      *
      * @param offsetId the offset message id of its current position
-     * @param bytes the record size
      * @param isTimer false for a delay-level message, which cannot be recalled
      */
-    public record PendingTimer(TimerKey key, String offsetId, int bytes, boolean isTimer) {
+    public record PendingTimer(TimerKey key, String offsetId, boolean isTimer) {
         long dueMs() {
             return key.dueMs();
         }
@@ -95,10 +92,10 @@ public final class NextTimers extends Command {
     public record Found(List<PendingTimer> timers, boolean complete) {}
 
     public NextTimers(LogReader reader, QueueIndex queues, Wanted query, Outcome<Found> outcome) {
+        super(outcome);
         this.reader = reader;
         this.queues = queues;
         this.query = query;
-        this.outcome = outcome;
     }
 
     @Override
@@ -205,29 +202,22 @@ public final class NextTimers extends Command {
     }
 
     static boolean isPending(Timers timers, int slot, IndexEntries entries, int i) {
-        if (entries.isHole(i) || timers.isCancelled(slot, entries.offset(i))) {
-            return false;
-        }
+        return isUnfired(timers, slot, entries, i) && !timers.isCancelled(slot, entries.offset(i));
+    }
+
+    /** Includes cancelled timers. */
+    static boolean isUnfired(Timers timers, int slot, IndexEntries entries, int i) {
         boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
         long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));
-        return !isHand || !timers.hasFired(placedMs, entries.offset(i));
+        return !entries.isHole(i) && !(isHand && timers.hasFired(placedMs, entries.offset(i)));
     }
 
     private void read(int queueNo, long at, ReadScratch scratch) {
         reads++;
-        ReadResult unused = reader.read(
-                queueNo,
-                at,
-                ONE,
-                TagFilter.ALL,
-                (buffer, index, length, found) -> {
-                    if (found == at) {
-                        record.wrap(buffer, index, length);
-                        add(record, length, TimerKey.of(record), true);
-                    }
-                    return true;
-                },
-                scratch);
+        PendingTimer timer = reader.readOne(queueNo, at, scratch, found -> pending(found, TimerKey.of(found), true));
+        if (timer != null) {
+            add(timer);
+        }
     }
 
     /** A level's messages are due in store order. */
@@ -248,7 +238,7 @@ public final class NextTimers extends Command {
                             && key.dueMs() > nearest.last().dueMs();
                     if (!isLater[0]) {
                         reads++;
-                        add(record, length, key, false);
+                        add(pending(record, key, false));
                     }
                     return !isLater[0];
                 },
@@ -261,25 +251,22 @@ public final class NextTimers extends Command {
         complete = reads < READS_MAX;
     }
 
-    private void add(MessageRecord timer, int bytes, TimerKey key, boolean isTimer) {
-        boolean matches = (query.topic().isEmpty() || query.topic().equals(key.topic()))
-                && (query.uniqueKey().isEmpty() || query.uniqueKey().equals(key.uniqueKey()));
-        if (matches) {
-            String offsetId = new OffsetMessageId(timer.storeHost(), timer.position()).encode();
-            nearest.add(new PendingTimer(key, offsetId, bytes, isTimer));
-            if (nearest.size() > query.countMax()) {
-                nearest.pollLast();
-            }
+    private static PendingTimer pending(MessageRecord record, TimerKey key, boolean isTimer) {
+        return new PendingTimer(key, new OffsetMessageId(record.storeHost(), record.position()).encode(), isTimer);
+    }
+
+    private void add(PendingTimer timer) {
+        boolean matches =
+                (query.topic().isEmpty() || query.topic().equals(timer.key().topic()))
+                        && (query.uniqueKey().isEmpty()
+                                || query.uniqueKey().equals(timer.key().uniqueKey()));
+        if (matches && nearest.add(timer) && nearest.size() > query.countMax()) {
+            nearest.pollLast();
         }
     }
 
     @Override
-    protected void onCommitted() {
-        outcome.onCommitted(new Found(List.copyOf(nearest), complete));
-    }
-
-    @Override
-    protected void onRejected(ErrorCode reason, String detail) {
-        outcome.onRejected(reason, detail);
+    protected Found result() {
+        return new Found(List.copyOf(nearest), complete);
     }
 }

@@ -6,9 +6,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
@@ -21,14 +21,13 @@ import java.util.Objects;
  * covers one queue: first the timing wheel's slots from coarse to fine, then the delay levels. Timers move only to a
  * finer slot or to the end of their own, so the scan cannot miss one.
  */
-public final class PendingTimers extends Command {
+public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private static final int STEPS = TimerSlots.COUNT + DelayLevels.LEVEL_MAX;
     /** The size of a chunk's messages; ignored for its first message. */
     private static final int BYTES_MAX = 1 << 20;
 
     private final QueueIndex queues;
     private final IndexEntries entries;
-    private final Outcome<Chunk> outcome;
     private final List<Long> positions = new ArrayList<>();
     private int step;
     private long offset;
@@ -57,11 +56,11 @@ public final class PendingTimers extends Command {
 
     /** Continues after a chunk; step 0 and offset 0 start the scan. */
     public PendingTimers(QueueIndex queues, int step, long offset, int countMax, Outcome<Chunk> outcome) {
+        super(outcome);
         this.queues = queues;
         this.step = step;
         this.offset = offset;
         this.entries = new IndexEntries(countMax);
-        this.outcome = outcome;
     }
 
     private static int delayLevel(int step) {
@@ -107,12 +106,7 @@ public final class PendingTimers extends Command {
     }
 
     @Override
-    protected void onCommitted() {
-        outcome.onCommitted(new Chunk(positions, step, offset));
-    }
-
-    @Override
-    protected void onRejected(ErrorCode reason, String detail) {
-        outcome.onRejected(reason, detail);
+    protected Chunk result() {
+        return new Chunk(positions, step, offset);
     }
 }

@@ -10,9 +10,9 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.record.FirstSendForgotten;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.record.TimerCancelled;
@@ -24,18 +24,16 @@ import io.ternmq.shard.state.Timers;
  * index is compared first, so that few messages are read. The result is the number of cancelled timers, including
  * timers that an earlier recall cancelled and that are not yet due.
  */
-public final class RecallTimer extends Command {
+public final class RecallTimer extends OutcomeCommand<Integer> {
     /** The index entries scanned per iteration before yielding. */
     static final int SCAN_COUNT_MAX = 16_384;
 
     private static final int COPIED_COUNT = 1_024;
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final LogReader reader;
     private final QueueIndex queues;
     private final TimerKey key;
     private final int keyTagHash;
-    private final Outcome<Integer> outcome;
     private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
     private final MessageRecord record = new MessageRecord();
     private int level = TimerSlots.LEVELS - 1;
@@ -44,11 +42,11 @@ public final class RecallTimer extends Command {
 
     /** @param outcome receives the count; 0 if the message was already delivered or never sent */
     public RecallTimer(LogReader reader, QueueIndex queues, TimerKey key, Outcome<Integer> outcome) {
+        super(outcome);
         this.reader = reader;
         this.queues = queues;
         this.key = key;
         this.keyTagHash = key.tagHash(0);
-        this.outcome = outcome;
     }
 
     @Override
@@ -93,7 +91,7 @@ public final class RecallTimer extends Command {
         while (scanned < countMax && queues.copy(queueNo, offset, COPIED_COUNT, entries) > 0) {
             for (int i = 0; i < entries.count(); i++) {
                 if (TimerKey.isSameKey(entries.tagHash(i), keyTagHash)
-                        && isPending(decision.state().timers(), slot, i)) {
+                        && NextTimers.isUnfired(decision.state().timers(), slot, entries, i)) {
                     cancel(decision, slot, queueNo, entries.offset(i), scratch);
                 }
             }
@@ -104,20 +102,11 @@ public final class RecallTimer extends Command {
         return scanned;
     }
 
-    private boolean isPending(Timers timers, int slot, int i) {
-        if (entries.isHole(i)) {
-            return false;
-        }
-        boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
-        long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));
-        return !isHand || !timers.hasFired(placedMs, entries.offset(i));
-    }
-
     private void cancel(Decision decision, int slot, int queueNo, long offset, ReadScratch scratch) {
         ReadResult unused = reader.read(
                 queueNo,
                 offset,
-                ONE,
+                ReadLimits.ONE,
                 TagFilter.ALL,
                 (buffer, index, length, at) -> {
                     boolean matches =
@@ -141,17 +130,7 @@ public final class RecallTimer extends Command {
     }
 
     @Override
-    protected void onCommitted() {
-        outcome.onCommitted(cancelledCount);
-    }
-
-    @Override
-    protected void onRejected(ErrorCode reason, String detail) {
-        outcome.onRejected(reason, detail);
-    }
-
-    @Override
-    protected void onUnknown(String detail) {
-        outcome.onUnknown(detail);
+    protected Integer result() {
+        return cancelledCount;
     }
 }

@@ -15,7 +15,6 @@ final class SlotMessages {
     /** The byte limit per command; ignored for the first message. */
     static final int BYTES_MAX = 256 * 1024;
 
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
     private static final ReadLimits SOME = new ReadLimits(COUNT_MAX, BYTES_MAX, COUNT_MAX);
 
     private final CommitLog log;
@@ -27,7 +26,7 @@ final class SlotMessages {
 
     /** Reads the message at an offset, unless it is corrupt. */
     void readOne(int queueNo, long offset, RecordSink sink) {
-        ReadResult unused = log.reader().read(queueNo, offset, ONE, TagFilter.ALL, sink, scratch);
+        ReadResult unused = log.reader().read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
     }
 
     /** Reads from an offset, and returns the offset after the messages read or deleted. */

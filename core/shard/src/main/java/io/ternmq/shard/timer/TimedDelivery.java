@@ -6,9 +6,9 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.copy.Relocator;
-import io.ternmq.shard.copy.UndeliveredMessages;
-import io.ternmq.shard.delay.DroppedMessageListener;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.ShardState;
@@ -45,8 +45,7 @@ public final class TimedDelivery implements Relocator {
 
     private final CommitLog log;
     private final ShardState state;
-    private final DroppedMessageListener dropped;
-    private final UndeliveredMessages undelivered;
+    private final DueDelivery due;
     private final SlotMessages messages;
     private final SlotOrder order;
     private final BitSet occupied = new BitSet(TimerSlots.COUNT);
@@ -55,16 +54,10 @@ public final class TimedDelivery implements Relocator {
     private int watchedSlot;
     private long dueMs = NONE;
 
-    /**
-     * @param dropped notified of messages whose topic or queue no longer exists
-     * @param undelivered keeps messages whose delivery fails
-     */
-    public TimedDelivery(
-            CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
+    public TimedDelivery(CommitLog log, ShardState state, DueDelivery due) {
         this.log = log;
         this.state = state;
-        this.dropped = dropped;
-        this.undelivered = undelivered;
+        this.due = due;
         this.messages = new SlotMessages(log);
         this.order = new SlotOrder(log.queues());
     }
@@ -120,7 +113,7 @@ public final class TimedDelivery implements Relocator {
             count++;
             if (next.isRejected()) {
                 order.reset();
-                dueMs = undelivered.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS;
+                dueMs = due.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS;
                 return count;
             }
             spills += next instanceof MoveTimers && !isLate(nowMs) ? 1 : 0;
@@ -144,7 +137,7 @@ public final class TimedDelivery implements Relocator {
         }
         long second = nextSecond(nowMs);
         if (second > timers().hand()) {
-            return new AdvanceTimerWheel(second);
+            return new InternalCommand(decision -> PlaceTimer.moveHand(decision, second));
         }
         for (int level = TimerSlots.LEVELS - 1; level > 0; level--) {
             int slot = TimerSlots.spilling(level, timers().hand());
@@ -296,12 +289,8 @@ public final class TimedDelivery implements Relocator {
         occupied.set(slot, nextOffset(slot) > timers().cursor(slot));
     }
 
-    void dropped(String topic, int queueId) {
-        dropped.dropped(topic, queueId);
-    }
-
-    UndeliveredMessages undelivered() {
-        return undelivered;
+    DueDelivery due() {
+        return due;
     }
 
     SlotMessages messages() {

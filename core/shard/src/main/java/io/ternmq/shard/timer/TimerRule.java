@@ -66,12 +66,6 @@ public final class TimerRule {
         properties.put(PropertyNames.REAL_QUEUE_ID, Integer.toString(queueId));
     }
 
-    /** Removes the destination properties but keeps the due time. */
-    static void removeDestination(Map<String, String> properties) {
-        properties.remove(PropertyNames.REAL_TOPIC);
-        properties.remove(PropertyNames.REAL_QUEUE_ID);
-    }
-
     /** Removes the timer properties, because a delay level takes precedence. */
     public static void removeTimerProperties(Map<String, String> properties) {
         properties.remove(PropertyNames.TIMER_DELAY_SECONDS);

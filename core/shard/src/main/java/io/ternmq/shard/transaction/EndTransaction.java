@@ -2,11 +2,11 @@ package io.ternmq.shard.transaction;
 
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfDecided;
@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
  * response or a concurrent check, succeeds without effect. A conflicting decision is rejected with an error that names
  * the original outcome.
  */
-final class EndTransaction extends Command {
+final class EndTransaction extends OutcomeCommand<TransactionEnd> {
     private final TransactionEnd end;
     private final @Nullable Predicate<String> mayDecide;
     private final HalfMessageCopier copier;
     private final long checkIntervalMs;
-    private final Outcome<TransactionEnd> outcome;
 
     EndTransaction(
             TransactionEnd end,
@@ -33,11 +32,11 @@ final class EndTransaction extends Command {
             HalfMessageCopier copier,
             long checkIntervalMs,
             Outcome<TransactionEnd> outcome) {
+        super(outcome);
         this.end = end;
         this.mayDecide = mayDecide;
         this.copier = copier;
         this.checkIntervalMs = checkIntervalMs;
-        this.outcome = outcome;
     }
 
     @Override
@@ -92,18 +91,8 @@ final class EndTransaction extends Command {
     }
 
     @Override
-    protected void onCommitted() {
-        outcome.onCommitted(end);
-    }
-
-    @Override
-    protected void onRejected(ErrorCode reason, String detail) {
-        outcome.onRejected(reason, detail);
-    }
-
-    @Override
-    protected void onUnknown(String detail) {
-        outcome.onUnknown(detail);
+    protected TransactionEnd result() {
+        return end;
     }
 
     private @Nullable HalfMessage half(Decision decision) {

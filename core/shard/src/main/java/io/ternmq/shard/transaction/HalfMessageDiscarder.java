@@ -4,7 +4,6 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
@@ -12,7 +11,6 @@ import io.ternmq.shard.record.HalfDecided;
 import io.ternmq.shard.record.HalfMessage;
 import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.Objects;
 import org.agrona.collections.LongHashSet;
 
 /** Moves half messages that reached the check limit to a topic for operators. Shard thread only. */
@@ -77,17 +75,8 @@ final class HalfMessageDiscarder {
             return false;
         }
         copiedBytes += copy.length();
-        decision.append(copy, topic(decision).queueNo(0));
+        decision.append(copy, decision.ensureTopic(TOPIC).queueNo(0));
         decision.append(new HalfDecided(half.id(), HalfDecided.Fate.GIVEN_UP));
         return true;
-    }
-
-    private static Topic topic(Decision decision) {
-        Topic known = decision.state().topics().get(TOPIC.name());
-        if (known != null) {
-            return known;
-        }
-        decision.state().topics().decidePut(TOPIC).ifPresent(decision::append);
-        return Objects.requireNonNull(decision.state().topics().get(TOPIC.name()));
     }
 }
