@@ -1,5 +1,7 @@
 package io.ternmq.broker.account;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
@@ -77,7 +79,7 @@ public final class AccountRecords {
                 name,
                 change,
                 password == null || password.isEmpty() ? password : hashing.hash(Secrets.checked("password", password)),
-                box == null ? secret : box.seal(name, Secrets.checked("secret", secret == null ? "" : secret)),
+                box == null || secret == null ? secret : box.seal(name, Secrets.checked("secret", secret)),
                 box == null ? null : box.fingerprint());
     }
 
@@ -151,11 +153,11 @@ public final class AccountRecords {
         AccountChange change = prepared.change;
         Account updated = new Account(
                 prepared.name,
-                or(change.role(), before == null ? Role.APPLICATION : before.role()),
-                or(change.enabled(), before == null || before.enabled()),
+                requireNonNullElse(change.role(), before == null ? Role.APPLICATION : before.role()),
+                requireNonNullElse(change.enabled(), before == null || before.enabled()),
                 changed(prepared.passwordHash, before == null ? null : before.passwordHash()),
                 changed(prepared.sealedSecret, before == null ? null : before.sealedSecret()),
-                or(change.grants(), before == null ? List.of() : before.grants()),
+                requireNonNullElse(change.grants(), before == null ? List.of() : before.grants()),
                 before == null ? edit.nowMs() : before.createdMs());
         if (before == null) {
             requireCapacity(edit, SettingKey.ACCOUNTS, "users");
@@ -165,10 +167,6 @@ public final class AccountRecords {
             edit.put(Authentication.KEY_FINGERPRINT, prepared.keyFingerprint);
         }
         return updated;
-    }
-
-    private static <T> T or(@Nullable T wanted, T otherwise) {
-        return wanted == null ? otherwise : wanted;
     }
 
     private static @Nullable String changed(@Nullable String wanted, @Nullable String before) {

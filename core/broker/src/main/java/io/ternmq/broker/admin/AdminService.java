@@ -60,7 +60,7 @@ public final class AdminService {
     /** Appends an audit log entry, which is durable on return. */
     public void appendAudit(String action, String subject, String principal, Map<String, String> details) {
         new Audit(shared.shard)
-                .append(action, subject, AuditText.line(shard.shard().timeMs(), principal, action, subject, details));
+                .append(action, subject, AuditText.line(shard.timeMs(), principal, action, subject, details));
     }
 
     public Topics topics() {

@@ -39,8 +39,7 @@ final class Audit {
             // A separator in the key would fail the send, and leave the change unrecorded.
             properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
-        SentMessage unused = shard.producer()
-                .send(new ResendRequest(
-                        AuditAdmin.TOPIC, properties, line, 0, 0, shard.shard().timeMs()));
+        SentMessage unused =
+                shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));
     }
 }

@@ -4,11 +4,11 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
+import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Backlog {
 
     Backlog(ShardAccess shard) {
         this.shard = shard;
-        this.storeTimeCache = new StoreTimeCache(shard.shard().reader());
+        this.storeTimeCache = new StoreTimeCache(shard.reader());
     }
 
     /**
@@ -77,8 +77,6 @@ public final class Backlog {
         }
     }
 
-    private record Queue(String group, String topic, int queueId) {}
-
     /**
      * The lease state of a queue. No message at or after {@code nextOffset} has been delivered. Of the messages before
      * that offset, {@code openCount} are unacknowledged.
@@ -87,10 +85,10 @@ public final class Backlog {
 
     /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
     public synchronized Snapshot recent() {
-        long nowMs = shard.shard().timeMs();
+        long nowMs = shard.timeMs();
         if (snapshot == null || nowMs >= snapshot.freshUntilMs) {
             List<Lag> lags = lags();
-            long doneMs = shard.shard().timeMs();
+            long doneMs = shard.timeMs();
             snapshot = new Snapshot(
                     lags,
                     lags.stream().collect(Collectors.groupingBy(Lag::topic)),
@@ -103,21 +101,12 @@ public final class Backlog {
     /** Returns one row per group and topic with committed offsets, in no particular order. */
     public synchronized List<Lag> lags() {
         storeTimeCache.beginRound();
-        Map<Queue, Leased> leased = shard.execute(outcome -> StateCommand.read(outcome, decision -> {
-            Map<Queue, Leased> all = new HashMap<>();
-            decision.state()
-                    .leases()
-                    .forEach(queue -> all.put(
-                            new Queue(queue.group(), queue.topic(), queue.queueId()),
-                            new Leased(queue.nextOffset(), queue.open().size())));
-            return all;
-        }));
+        Map<QueueRef, Leased> leased = shard.query(Backlog::leased);
         List<Lag> lags = new ArrayList<>();
         int next = 0;
         while (next < Progress.PARTS) {
             int part = next;
-            PendingProgress.Page chunk =
-                    shard.execute(outcome -> StateCommands.readProgress(progress -> progress.page(part), outcome));
+            PendingProgress.Page chunk = shard.progress(progress -> progress.page(part));
             next = chunk.next();
             chunk.groups()
                     .forEach((group, topics) -> topics.forEach((name, offsets) -> {
@@ -130,7 +119,16 @@ public final class Backlog {
         return lags;
     }
 
-    private Lag lag(String group, Topic topic, long[] offsets, Map<Queue, Leased> leases) {
+    private static Map<QueueRef, Leased> leased(ShardState state) {
+        Map<QueueRef, Leased> all = new HashMap<>();
+        state.leases()
+                .forEach(queue -> all.put(
+                        new QueueRef(queue.group(), queue.topic(), queue.queueId()),
+                        new Leased(queue.nextOffset(), queue.open().size())));
+        return all;
+    }
+
+    private Lag lag(String group, Topic topic, long[] offsets, Map<QueueRef, Leased> leases) {
         long ready = 0;
         long inFlight = 0;
         long oldestMs = Long.MAX_VALUE;
@@ -138,13 +136,13 @@ public final class Backlog {
         int count = shard.readableQueues(topic);
         for (int queueId = 0; queueId < count; queueId++) {
             int queueNo = topic.queueNo(queueId);
-            long begin = shard.shard().queues().minOffset(queueNo);
-            long end = shard.shard().queues().maxOffset(queueNo);
+            long begin = shard.queues().minOffset(queueNo);
+            long end = shard.queues().maxOffset(queueNo);
             long offset = Math.max(begin, queueId < offsets.length ? offsets[queueId] : 0);
             if (offset >= end) {
                 continue;
             }
-            Leased leased = leases.isEmpty() ? null : leases.get(new Queue(group, topic.name(), queueId));
+            Leased leased = leases.isEmpty() ? null : leases.get(new QueueRef(group, topic.name(), queueId));
             ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
             inFlight += leased == null ? 0 : leased.openCount;
             long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
@@ -157,7 +155,7 @@ public final class Backlog {
                 topic.name(),
                 ready,
                 inFlight,
-                waits ? Math.max(0, shard.shard().timeMs() - oldestMs) : 0,
+                waits ? Math.max(0, shard.timeMs() - oldestMs) : 0,
                 retentionPercent);
     }
 
@@ -166,15 +164,15 @@ public final class Backlog {
      * not count.
      */
     private int retentionPercent(Topic topic, int queueNo, long offset, long end, long storedMs) {
-        if (topic.isCompacted() || storedMs < 0 || shard.shard().queues().copy(queueNo, offset, 1, entry) == 0) {
+        if (topic.isCompacted() || storedMs < 0 || shard.queues().copy(queueNo, offset, 1, entry) == 0) {
             return 0;
         }
         LogSettings.RetentionPolicy server = shard.shard().retention();
-        long ageMs = shard.shard().timeMs() - storedMs;
+        long ageMs = shard.timeMs() - storedMs;
         if (topic.retention().isDeclared()) {
             return topic.retention().usedPercent(ageMs, (double) entry.size(0) * (end - offset), server.ageMs());
         }
-        long laterBytes = shard.shard().reader().endPosition() - entry.position(0);
+        long laterBytes = shard.reader().endPosition() - entry.position(0);
         return new TopicRetention(server.ageMs(), false, server.bytesMax())
                 .usedPercent(ageMs, (double) laterBytes, server.ageMs());
     }

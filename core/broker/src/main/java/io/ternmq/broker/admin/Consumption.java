@@ -7,7 +7,6 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.PendingProgress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,12 +31,12 @@ public final class Consumption {
                 .sorted()
                 .flatMap(name -> Stream.ofNullable(shard.find(name)))
                 .toList();
-        return shard.execute(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
+        return shard.progress(progress -> read(progress, group, known));
     }
 
     /** Runs on the shard thread. */
     private List<PartitionOffsets> read(PendingProgress progress, String group, List<Topic> topics) {
-        QueueIndex queues = shard.shard().queues();
+        QueueIndex queues = shard.queues();
         List<PartitionOffsets> offsets = new ArrayList<>();
         for (Topic topic : topics) {
             int count = shard.readableQueues(topic);
@@ -57,7 +56,7 @@ public final class Consumption {
 
     /** Returns the topics in which the group has committed offsets. */
     public Set<String> topics(String group) {
-        return shard.execute(outcome -> StateCommands.readProgress(progress -> progress.topics(group), outcome));
+        return shard.progress(progress -> progress.topics(group));
     }
 
     /**
@@ -66,7 +65,7 @@ public final class Consumption {
      * offsets.
      */
     public List<String> consumed(String group) {
-        ConsumerGroupView members = shard.broker().membership().consumers(group);
+        ConsumerGroupView members = shard.membership().consumers(group);
         Set<String> subscribed = members == null
                 ? Set.of()
                 : members.subscriptions().stream().map(TopicSubscription::topic).collect(Collectors.toSet());
@@ -77,9 +76,8 @@ public final class Consumption {
 
     /** Returns the groups that have committed offsets in the topic or subscribe to it, sorted by name. */
     public Set<String> groups(String topic) {
-        Set<String> groups = new TreeSet<>(
-                shard.<Set<String>>execute(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
-        for (ConsumerGroupView group : shard.broker().membership().consumerGroups()) {
+        Set<String> groups = new TreeSet<>(shard.<Set<String>>progress(all -> all.groups(topic)));
+        for (ConsumerGroupView group : shard.membership().consumerGroups()) {
             if (group.subscriptions().stream()
                     .anyMatch(subscription -> subscription.topic().equals(topic))) {
                 groups.add(group.name());
@@ -90,18 +88,16 @@ public final class Consumption {
 
     /** Returns the topics, among those given, in which a group other than the given ones has committed offsets. */
     public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
-        return shard.execute(outcome -> StateCommands.readProgress(
-                progress -> {
-                    Set<String> topics = new TreeSet<>();
-                    progress.forEach((group, topic) -> {
-                        Set<String> known = groupsByTopic.get(topic);
-                        if (known != null && !known.contains(group)) {
-                            topics.add(topic);
-                        }
-                    });
-                    return topics;
-                },
-                outcome));
+        return shard.progress(progress -> {
+            Set<String> topics = new TreeSet<>();
+            progress.forEach((group, topic) -> {
+                Set<String> known = groupsByTopic.get(topic);
+                if (known != null && !known.contains(group)) {
+                    topics.add(topic);
+                }
+            });
+            return topics;
+        });
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
@@ -113,6 +109,6 @@ public final class Consumption {
     /** Returns the age of the group's next message; 0 if there is none. */
     public long waitingMs(PartitionOffsets partition) {
         long sinceMs = partition.lag() == 0 ? StoreTimes.NONE : storedMs(partition, partition.next());
-        return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.shard().timeMs() - sinceMs);
+        return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.timeMs() - sinceMs);
     }
 }

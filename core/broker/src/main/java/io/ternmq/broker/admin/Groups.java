@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
@@ -197,7 +196,7 @@ public final class Groups implements GroupAdmin {
     }
 
     private GroupView view(GroupConfig group, boolean withPartitions) {
-        ConsumerGroupView members = shard.broker().membership().consumers(group.name());
+        ConsumerGroupView members = shard.membership().consumers(group.name());
         Map<String, String> filters = new HashMap<>();
         if (members != null) {
             members.subscriptions().forEach(subscription -> filters.put(subscription.topic(), filter(subscription)));
@@ -256,12 +255,7 @@ public final class Groups implements GroupAdmin {
 
     private long deadLetters(String group) {
         Topic topic = shard.broker().catalog().topic(Names.deadLetterTopic(group));
-        return topic == null
-                ? 0
-                : IntStream.of(topic.queueNos())
-                        .mapToLong(queueNo -> shard.shard().queues().maxOffset(queueNo)
-                                - shard.shard().queues().minOffset(queueNo))
-                        .sum();
+        return topic == null ? 0 : shard.messageCount(topic);
     }
 
     private TopicProgress progress(
@@ -297,7 +291,7 @@ public final class Groups implements GroupAdmin {
 
     private @Nullable String reader(String group, String topic, int queueId) {
         QueueClaim claim = shard.shard().claims().find(group, topic, queueId);
-        Connection reader = claim == null ? null : claim.reader(shard.shard().timeMs());
+        Connection reader = claim == null ? null : claim.reader(shard.timeMs());
         return reader == null ? null : reader.remoteAddress();
     }
 }

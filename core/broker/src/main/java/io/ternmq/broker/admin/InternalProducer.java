@@ -52,8 +52,8 @@ public final class InternalProducer implements Client {
     }
 
     /** Returns a producer restricted to the given principal's permissions. */
-    InternalProducer of(Principal who) {
-        return who == principal ? this : new InternalProducer(this, who);
+    InternalProducer of(Principal caller) {
+        return caller == principal ? this : new InternalProducer(this, caller);
     }
 
     /** Sends a message and blocks until it is stored. Admin threads only. */

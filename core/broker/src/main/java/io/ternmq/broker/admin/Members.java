@@ -38,7 +38,7 @@ public final class Members implements MemberAdmin {
 
     @Override
     public Page<MemberView> list(String only, Page.Request page) {
-        Membership membership = shard.broker().membership();
+        Membership membership = shard.membership();
         List<MemberView> all = new ArrayList<>();
         for (ConsumerGroupView group : membership.consumerGroups()) {
             group.members().forEach(member -> all.add(view(group.name(), MemberView.Role.CONSUMER, member)));
@@ -54,14 +54,14 @@ public final class Members implements MemberAdmin {
 
     /** Returns the number of connected consumers of the group. */
     public int consumerCount(String group) {
-        ConsumerGroupView found = shard.broker().membership().consumers(group);
+        ConsumerGroupView found = shard.membership().consumers(group);
         return (found == null ? 0 : found.members().size()) + pollers(group).size();
     }
 
     @Override
     public List<MemberView> ofGroup(String group) {
         ConsumerGroupView found =
-                shard.broker().membership().consumers(shard.group(group).name());
+                shard.membership().consumers(shard.group(group).name());
         List<MemberView> all = new ArrayList<>();
         if (found != null) {
             found.members().forEach(member -> all.add(view(group, MemberView.Role.CONSUMER, member)));
@@ -71,7 +71,7 @@ public final class Members implements MemberAdmin {
     }
 
     private List<Pollers.Active> pollers(String group) {
-        return shard.broker().membership().pollers().of(group);
+        return shard.membership().pollers().of(group);
     }
 
     private MemberView view(Pollers.Active active) {
@@ -83,7 +83,7 @@ public final class Members implements MemberAdmin {
                 poller.address(),
                 poller.protocol().toUpperCase(Locale.ROOT),
                 0,
-                Instant.ofEpochMilli(shard.shard().timeMs() - active.presentMs()),
+                Instant.ofEpochMilli(shard.timeMs() - active.presentMs()),
                 addresses(poller.address()));
     }
 
@@ -92,7 +92,7 @@ public final class Members implements MemberAdmin {
     }
 
     private MemberView view(String group, MemberView.Role role, Member member) {
-        long presentMs = shard.broker().membership().presentMs(member.connection());
+        long presentMs = shard.membership().presentMs(member.connection());
         return new MemberView(
                 group,
                 role,
@@ -100,7 +100,7 @@ public final class Members implements MemberAdmin {
                 member.connection().remoteAddress(),
                 member.language(),
                 member.version(),
-                presentMs < 0 ? null : Instant.ofEpochMilli(shard.shard().timeMs() - presentMs),
+                presentMs < 0 ? null : Instant.ofEpochMilli(shard.timeMs() - presentMs),
                 addresses(member.connection().remoteAddress()));
     }
 

@@ -79,7 +79,7 @@ public final class Messages implements MessageAdmin {
         }
         String ends = IntStream.of(partitions(topic, query.partition()))
                 .map(topic::queueNo)
-                .mapToObj(queueNo -> queueNo + "-" + shard.shard().queues().maxOffset(queueNo))
+                .mapToObj(queueNo -> queueNo + "-" + shard.queues().maxOffset(queueNo))
                 .collect(Collectors.joining("."));
         return new Tail(List.of(), ends);
     }
@@ -106,22 +106,16 @@ public final class Messages implements MessageAdmin {
     }
 
     private int[] partitions(Topic topic, @Nullable Integer only) {
-        if (only != null) {
-            if (!topic.hasQueue(only)) {
-                throw AdminErrors.illegal("partition: " + only + " (expected: 0.." + (topic.queueCount() - 1) + ")");
-            }
-            return new int[] {only};
+        int[] partitions = shard.partitions(topic, only);
+        if (partitions.length > PARTITIONS_MAX) {
+            throw AdminErrors.illegal("partition: none (expected: one, since the topic has " + partitions.length
+                    + " and at most " + PARTITIONS_MAX + " can be browsed together)");
         }
-        int count = shard.readableQueues(topic);
-        if (count > PARTITIONS_MAX) {
-            throw AdminErrors.illegal("partition: none (expected: one, since the topic has " + count + " and at most "
-                    + PARTITIONS_MAX + " can be browsed together)");
-        }
-        return IntStream.range(0, count).toArray();
+        return partitions;
     }
 
     private PartitionScan.Range range(int queueNo, MessageQuery query) {
-        QueueIndex queues = shard.shard().queues();
+        QueueIndex queues = shard.queues();
         long begin = queues.minOffset(queueNo);
         long end = queues.maxOffset(queueNo);
         if (query.from() != null) {
@@ -139,7 +133,7 @@ public final class Messages implements MessageAdmin {
     }
 
     private long offsetOf(int queueNo, Instant time) {
-        return shard.shard().reader().offsetOfTime(queueNo, time.toEpochMilli(), shard.scratch());
+        return shard.reader().offsetOfTime(queueNo, time.toEpochMilli(), shard.scratch());
     }
 
     @Override
@@ -246,7 +240,7 @@ public final class Messages implements MessageAdmin {
         long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
         MatchingRecords matching = new MatchingRecords(query, hasMoved(query.topic()), sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
-            boolean unused = shard.shard().reader().readAt(positions[i], matching, shard.scratch());
+            boolean unused = shard.reader().readAt(positions[i], matching, shard.scratch());
         }
     }
 
@@ -254,7 +248,7 @@ public final class Messages implements MessageAdmin {
         Topic topic = shard.catalog().topic(query.topic());
         return topic == null
                 ? new long[0]
-                : new TagSearch(shard.shard().queues(), shard.shard().reader(), shard.scratch()).find(topic, query);
+                : new TagSearch(shard.queues(), shard.reader(), shard.scratch()).find(topic, query);
     }
 
     /** For a moved message, the key index has the time of the move, which is later than its store time. */
@@ -262,7 +256,7 @@ public final class Messages implements MessageAdmin {
         Topic topic = shard.broker().catalog().topic(name);
         return topic != null
                 && IntStream.of(topic.queueNos())
-                        .anyMatch(queueNo -> shard.shard().queues().movedEnd(queueNo) > 0);
+                        .anyMatch(queueNo -> shard.queues().movedEnd(queueNo) > 0);
     }
 
     private long[] positionsByKey(MessageKeyQuery query) {
@@ -285,8 +279,9 @@ public final class Messages implements MessageAdmin {
     /** Returns index entries starting at an offset. Throws if the partition does not exist. */
     public IndexPage index(String topicName, int partition, long from, int countMax) {
         Topic topic = shard.topic(topicName);
-        int queueNo = topic.queueNo(partitions(topic, partition)[0]);
-        QueueIndex queues = shard.shard().queues();
+        ShardAccess.requirePartition(topic, partition);
+        int queueNo = topic.queueNo(partition);
+        QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(countMax);
         int count = queues.copy(queueNo, Math.max(0, from), countMax, entries);
         return new IndexPage(
@@ -316,8 +311,7 @@ public final class Messages implements MessageAdmin {
             }
             if (count < countMax) {
                 ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
-                ReadResult result = shard.shard()
-                        .reader()
+                ReadResult result = shard.reader()
                         .read(
                                 topic.queueNo(partitionOffsets.partition()),
                                 next,

@@ -11,6 +11,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.SettingPut;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +42,8 @@ public final class MetadataReplicator {
     }
 
     /** Replicates pending changes. */
-    public void work(AdminService adminService) {
-        ShardAccess shard = adminService.shard();
+    public void work(AdminService admin) {
+        ShardAccess shard = admin.shard();
         long position = metadataShard.position();
         Catalog source = metadataShard.catalog();
         Catalog target = shard.catalog();
@@ -60,10 +61,10 @@ public final class MetadataReplicator {
         delete(shard, GROUPS_DELETED, source.deletedGroups(), MetadataReplicator::deleteGroup);
         source.topics().stream()
                 .filter(topic -> Topics.purpose(topic.name()) == TopicAdmin.Purpose.NORMAL)
-                .forEach(topic -> put(adminService, topic));
-        source.groups().forEach(group -> put(adminService, group));
+                .forEach(topic -> put(admin, topic));
+        source.groups().forEach(group -> put(admin, group));
+        // These versions precede this round's changes, so any change triggers one more comparison.
         seenSourceVersion = sourceVersion;
-        // the version from before this round's changes, so any change triggers one more comparison in the next round
         seenTargetVersion = targetVersion;
     }
 
@@ -77,20 +78,16 @@ public final class MetadataReplicator {
         return marker == null ? -1 : Long.parseLong(marker);
     }
 
-    private static void put(AdminService adminService, Topic topic) {
-        Topic known = adminService.shard().catalog().topic(topic.name());
+    private static void put(AdminService admin, Topic topic) {
+        Topic known = admin.shard().catalog().topic(topic.name());
         if (known == null || !known.config().equals(topic.config())) {
-            attempt("topic " + topic.name(), () -> {
-                var unused = adminService.topics().put(topic.config());
-            });
+            attempt("topic " + topic.name(), () -> admin.topics().put(topic.config()));
         }
     }
 
-    private static void put(AdminService adminService, GroupConfig group) {
-        if (!group.equals(adminService.shard().catalog().group(group.name()))) {
-            attempt("group " + group.name(), () -> {
-                var unused = adminService.groups().put(group);
-            });
+    private static void put(AdminService admin, GroupConfig group) {
+        if (!group.equals(admin.shard().catalog().group(group.name()))) {
+            attempt("group " + group.name(), () -> admin.groups().put(group));
         }
     }
 
@@ -102,25 +99,19 @@ public final class MetadataReplicator {
         }
     }
 
-    private interface Deletion {
-        void decide(Decision decision, String name);
-    }
-
     /**
      * Applies the deletions that have not been replicated yet. Each deletion is stored atomically with its position in
      * the metadata shard's log, so that it is applied only once. Applying it again could delete a new topic or group
      * of the same name.
      */
-    private static void delete(ShardAccess shard, SettingKey marker, Deletions source, Deletion deletion) {
+    private static void delete(
+            ShardAccess shard, SettingKey marker, Deletions source, BiConsumer<Decision, String> deletion) {
         Map<String, Long> newer = source.after(replicatedPosition(shard.catalog(), marker));
-        newer.forEach((name, position) -> {
-            boolean unused = shard.<Boolean>execute(outcome -> StateCommand.write(outcome, decision -> {
-                decision.requireSpace(Decision.RECORDS_BYTES);
-                decision.append(new SettingPut(marker, Long.toString(position)));
-                deletion.decide(decision, name);
-                return true;
-            }));
-        });
+        newer.forEach((name, position) -> shard.change(decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            decision.append(new SettingPut(marker, Long.toString(position)));
+            deletion.accept(decision, name);
+        }));
     }
 
     private static void deleteTopic(Decision decision, String name) {

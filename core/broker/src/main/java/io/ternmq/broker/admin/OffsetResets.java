@@ -61,7 +61,7 @@ public final class OffsetResets implements OffsetAdmin {
      * @param maySkip whether offsets may move forward; if false, a partition whose offset would move forward stays
      *     unchanged
      */
-    public Reset resetReaders(String group, Target target, boolean maySkip) {
+    private Reset resetReaders(String group, Target target, boolean maySkip) {
         Reset plan = preview(group, target);
         List<PartitionReset> partitions = plan.partitions().stream()
                 .map(reset -> maySkip || reset.from() == null || reset.from() >= reset.to()
@@ -87,18 +87,16 @@ public final class OffsetResets implements OffsetAdmin {
     public Reset preview(String group, Target target) {
         String name = shard.group(group).name();
         Topic topic = shard.topic(target.topic());
-        int[] partitions = partitions(topic, target.partition());
-        List<Long> committed = shard.execute(outcome -> StateCommands.readProgress(
-                progress -> IntStream.of(partitions)
-                        .mapToObj(queueId -> progress.get(name, topic.name(), queueId))
-                        .toList(),
-                outcome));
+        int[] partitions = shard.partitions(topic, target.partition());
+        List<Long> committed = shard.progress(progress -> IntStream.of(partitions)
+                .mapToObj(queueId -> progress.get(name, topic.name(), queueId))
+                .toList());
         List<PartitionReset> resets = new ArrayList<>();
         long again = 0;
         long skipped = 0;
         for (int i = 0; i < partitions.length; i++) {
             int queueNo = topic.queueNo(partitions[i]);
-            long begin = shard.shard().queues().minOffset(queueNo);
+            long begin = shard.queues().minOffset(queueNo);
             long from = Math.max(committed.get(i), begin);
             long to = offset(queueNo, target);
             again += Math.max(0, from - Math.max(to, begin));
@@ -125,7 +123,7 @@ public final class OffsetResets implements OffsetAdmin {
 
     /** Pull consumers track their own position and ignore a reset from the server. */
     private void rejectIfPullConsumers(String group) {
-        ConsumerGroupView members = shard.broker().membership().consumers(group);
+        ConsumerGroupView members = shard.membership().consumers(group);
         if (members != null && members.kind().fetch() == ConsumerKind.Fetch.PULL) {
             throw AdminErrors.illegal(
                     "members of " + group + ": " + members.members().size()
@@ -135,7 +133,7 @@ public final class OffsetResets implements OffsetAdmin {
 
     /** Members that read by offset would soon overwrite the new offset with their next commit. */
     private void rejectIfOffsetReaders(String group) {
-        ConsumerGroupView members = shard.broker().membership().consumers(group);
+        ConsumerGroupView members = shard.membership().consumers(group);
         if (members != null && members.kind().fetch() != ConsumerKind.Fetch.LEASE) {
             throw AdminErrors.illegal(
                     "members of " + group + ": " + members.members().size()
@@ -143,28 +141,9 @@ public final class OffsetResets implements OffsetAdmin {
         }
     }
 
-    /**
-     * Stores the offsets durably. Throws if the group has connected members that read by offset, because they would
-     * overwrite the new offsets.
-     */
-    private void seek(String group, List<CommittedOffset> offsets) {
-        rejectIfOffsetReaders(group);
-        store(group, offsets);
-    }
-
-    private int[] partitions(Topic topic, @Nullable Integer only) {
-        if (only == null) {
-            return IntStream.range(0, shard.readableQueues(topic)).toArray();
-        }
-        if (!topic.hasQueue(only)) {
-            throw AdminErrors.illegal("partition: " + only + " (expected: 0.." + (topic.queueCount() - 1) + ")");
-        }
-        return new int[] {only};
-    }
-
     private long offset(int queueNo, Target target) {
-        long begin = shard.shard().queues().minOffset(queueNo);
-        long end = shard.shard().queues().maxOffset(queueNo);
+        long begin = shard.queues().minOffset(queueNo);
+        long end = shard.queues().maxOffset(queueNo);
         if (target.offset() != null) {
             if (target.offset() < begin || target.offset() > end) {
                 throw AdminErrors.illegal("offset: " + target.offset() + " (expected: " + begin + ".." + end + ")");
@@ -172,7 +151,7 @@ public final class OffsetResets implements OffsetAdmin {
             return target.offset();
         }
         if (target.time() != null) {
-            return shard.shard().reader().offsetOfTime(queueNo, target.time().toEpochMilli(), shard.scratch());
+            return shard.reader().offsetOfTime(queueNo, target.time().toEpochMilli(), shard.scratch());
         }
         return target.edge() == Edge.EARLIEST ? begin : end;
     }
@@ -181,9 +160,7 @@ public final class OffsetResets implements OffsetAdmin {
     public void skip(String group, String topicName, int partition, long offset) {
         shard.principal().requireRead();
         Topic topic = shard.topic(topicName);
-        if (!topic.hasQueue(partition)) {
-            throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
-        }
+        ShardAccess.requirePartition(topic, partition);
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), partition);
         Optional<LeaseSnapshot> open =
                 shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
@@ -193,13 +170,13 @@ public final class OffsetResets implements OffsetAdmin {
             LeaseStatus unused = shard.execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
             return;
         }
-        long next = shard.execute(outcome ->
-                StateCommands.readProgress(progress -> progress.get(queue.group(), topic.name(), partition), outcome));
-        long first = Math.max(next, shard.shard().queues().minOffset(topic.queueNo(partition)));
+        long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), partition));
+        long first = Math.max(next, shard.queues().minOffset(topic.queueNo(partition)));
         if (offset != first) {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
-        seek(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
+        rejectIfOffsetReaders(queue.group());
+        store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }
 }

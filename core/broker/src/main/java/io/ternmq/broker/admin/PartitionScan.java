@@ -70,7 +70,7 @@ final class PartitionScan {
 
     /** @param at the start offset: inclusive when scanning forwards, exclusive when scanning backwards */
     PartitionScan(ShardAccess shard, Range range, long at, MessageQuery query, Budget budget) {
-        this.reader = shard.shard().reader();
+        this.reader = shard.reader();
         this.scratch = shard.scratch();
         this.label = shard.label();
         this.queueNo = range.queueNo;
@@ -114,18 +114,14 @@ final class PartitionScan {
     /** Consumes the peeked message and returns it with as much of its body as the query requests. */
     MessageView take(MessageView peeked) {
         found = null;
-        MessageView[] whole = {peeked};
-        if (peeked.body().length < bodyBytes(peeked)) {
-            RecordSink sink = (buffer, index, length, offset) -> {
-                // a different offset means that the message was deleted after the peek; its body then stays truncated
-                if (offset == peeked.offset()) {
-                    whole[0] = MessageViews.of(record.wrap(buffer, index, length), query.bodyBytesMax(), label);
-                }
-                return true;
-            };
-            ReadResult unused = reader.read(queueNo, peeked.offset(), ReadLimits.ONE, TagFilter.ALL, sink, scratch);
-        }
-        return whole[0];
+        MessageView whole = peeked.body().length < bodyBytes(peeked)
+                ? reader.readOne(
+                        queueNo,
+                        peeked.offset(),
+                        scratch,
+                        stored -> MessageViews.of(stored, query.bodyBytesMax(), label))
+                : null;
+        return whole == null ? peeked : whole; // a message that was deleted after the peek stays truncated
     }
 
     /** Returns the offset at which a later scan can resume. */

@@ -10,6 +10,7 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.TransactionEnd;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists and resolves pending transactional (half) messages. Admin threads only. */
 public final class PendingTransactionAdmin implements TransactionAdmin {
@@ -26,8 +27,7 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
     @Override
     public List<Transaction> list(int countMax) {
         AdminErrors.checkCount(countMax);
-        List<HalfMessage> halves = shard.execute(outcome -> StateCommand.read(
-                outcome, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax)));
+        List<HalfMessage> halves = shard.query(state -> state.halfMessages().due(Long.MAX_VALUE, countMax));
         return halves.stream().map(this::view).toList();
     }
 
@@ -54,16 +54,11 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
     }
 
     private void end(long id, boolean commit) {
-        // a list, because a command's result cannot be null
-        List<HalfMessage> found = shard.execute(outcome -> StateCommand.read(outcome, decision -> {
-            HalfMessage half = decision.state().halfMessages().get(id);
-            return half == null ? List.of() : List.of(half);
-        }));
-        if (found.isEmpty()) {
-            throw new RejectedException(
-                    ErrorCode.UNKNOWN_TRANSACTION, "transaction: " + id + " (expected: one that is still pending)");
-        }
-        HalfMessage half = found.get(0);
+        HalfMessage half = shard.query(
+                        state -> Optional.ofNullable(state.halfMessages().get(id)))
+                .orElseThrow(() -> new RejectedException(
+                        ErrorCode.UNKNOWN_TRANSACTION,
+                        "transaction: " + id + " (expected: one that is still pending)"));
         TransactionEnd.Verdict verdict = commit ? TransactionEnd.Verdict.COMMIT : TransactionEnd.Verdict.ROLL_BACK;
         TransactionEnd unused = shard.execute(outcome -> shard.shard()
                 .transactions()

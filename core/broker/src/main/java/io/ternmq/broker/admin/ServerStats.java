@@ -3,11 +3,9 @@ package io.ternmq.broker.admin;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Server-wide statistics. Admin threads only. */
 public final class ServerStats {
@@ -30,25 +28,17 @@ public final class ServerStats {
 
     public Waiting waiting() {
         Map<String, Long> timed = shard.execute(StateCommands::countTimers);
-        long undecided = shard.execute(outcome -> StateCommand.read(
-                outcome, decision -> (long) decision.state().halfMessages().count()));
+        long undecided = shard.query(state -> state.halfMessages().count());
         Map<String, Long> deadLetters = new TreeMap<>();
         Map<String, Long> buried = new TreeMap<>();
         for (Topic topic : shard.catalog().topics()) {
-            if (topic.name().startsWith(Names.DEAD_LETTER_PREFIX)) {
+            if (Names.isDeadLetterTopic(topic.name())) {
                 String group = topic.name().substring(Names.DEAD_LETTER_PREFIX.length());
-                deadLetters.put(group, messages(topic));
-                buried.put(group, shard.shard().queues().maxOffset(topic.queueNo(0)));
+                deadLetters.put(group, shard.messageCount(topic));
+                buried.put(group, shard.queues().maxOffset(topic.queueNo(0)));
             }
         }
         return new Waiting(timed, undecided, deadLetters, buried);
-    }
-
-    private long messages(Topic topic) {
-        return IntStream.of(topic.queueNos())
-                .mapToLong(queueNo -> shard.shard().queues().maxOffset(queueNo)
-                        - shard.shard().queues().minOffset(queueNo))
-                .sum();
     }
 
     public ShardStats stats() {
@@ -59,6 +49,6 @@ public final class ServerStats {
      * Returns the write time of the oldest retained part of the log in epoch milliseconds; -1 if it cannot be read.
      */
     public long oldestMs() {
-        return shard.shard().reader().oldestMs(shard.scratch());
+        return shard.reader().oldestMs(shard.scratch());
     }
 }

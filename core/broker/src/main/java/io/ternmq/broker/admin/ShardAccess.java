@@ -1,7 +1,10 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -10,14 +13,21 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +40,7 @@ public final class ShardAccess {
     private final Broker broker;
     private final String brokerName;
     private final @Nullable InternalProducer producer;
-    private final Principal who;
+    private final Principal principal;
     private final ThreadLocal<ReadScratch> scratch;
 
     /** Creates an access with owner permissions, for the server's own tasks. */
@@ -51,18 +61,18 @@ public final class ShardAccess {
         this.producer = producer;
         this.brokerName = brokerName;
         this.broker = broker;
-        this.who = principal;
+        this.principal = principal;
         this.scratch = scratch;
     }
 
     /** Returns an access restricted to the principal's permissions. */
-    ShardAccess of(Principal principal) {
-        return principal == who ? this : new ShardAccess(broker, brokerName, producer, principal, scratch);
+    ShardAccess of(Principal caller) {
+        return caller == principal ? this : new ShardAccess(broker, brokerName, producer, caller, scratch);
     }
 
     /** Returns a producer with the caller's permissions. */
     InternalProducer producer() {
-        return Objects.requireNonNull(producer, "this access cannot send").of(who);
+        return Objects.requireNonNull(producer, "this access cannot send").of(principal);
     }
 
     String brokerName() {
@@ -76,7 +86,7 @@ public final class ShardAccess {
     }
 
     Principal principal() {
-        return who;
+        return principal;
     }
 
     Broker broker() {
@@ -87,22 +97,38 @@ public final class ShardAccess {
         return broker.shard();
     }
 
+    QueueIndex queues() {
+        return shard().queues();
+    }
+
+    LogReader reader() {
+        return shard().reader();
+    }
+
+    Membership membership() {
+        return broker.membership();
+    }
+
+    long timeMs() {
+        return shard().timeMs();
+    }
+
     /** Returns the committed topics, groups and settings. Requires the reader role. */
     public Catalog catalog() {
-        who.requireRead();
-        return broker.shard().catalog();
+        principal.requireRead();
+        return broker.catalog();
     }
 
     /** Returns the topics that the caller may view. */
     Stream<Topic> visibleTopics() {
-        who.requireList();
-        return broker.shard().catalog().topics().stream().filter(topic -> who.mayViewTopic(topic.name()));
+        principal.requireList();
+        return broker.catalog().topics().stream().filter(topic -> principal.mayViewTopic(topic.name()));
     }
 
     /** Returns the groups that the caller may view. */
     Stream<GroupConfig> visibleGroups() {
-        who.requireList();
-        return broker.shard().catalog().groups().stream().filter(group -> who.mayViewGroup(group.name()));
+        principal.requireList();
+        return broker.catalog().groups().stream().filter(group -> principal.mayViewGroup(group.name()));
     }
 
     /** Returns the calling thread's read buffers. */
@@ -112,13 +138,13 @@ public final class ShardAccess {
 
     @Nullable
     Topic find(String name) {
-        who.requireViewTopic(name);
+        principal.requireViewTopic(name);
         return broker.catalog().topic(name);
     }
 
     @Nullable
     GroupConfig findGroup(String name) {
-        who.requireViewGroup(name);
+        principal.requireViewGroup(name);
         return broker.catalog().group(name);
     }
 
@@ -145,6 +171,46 @@ public final class ShardAccess {
         return broker.readableQueues(topic);
     }
 
+    /** Returns the number of retained messages in all queues of the topic. */
+    long messageCount(Topic topic) {
+        return IntStream.of(topic.queueNos())
+                .mapToLong(queueNo -> Math.max(0, queues().maxOffset(queueNo) - queues().minOffset(queueNo)))
+                .sum();
+    }
+
+    /** Returns the given partition, which must exist, or for null all readable ones. */
+    int[] partitions(Topic topic, @Nullable Integer only) {
+        if (only == null) {
+            return IntStream.range(0, readableQueues(topic)).toArray();
+        }
+        requirePartition(topic, only);
+        return new int[] {only};
+    }
+
+    static void requirePartition(Topic topic, int partition) {
+        if (!topic.hasQueue(partition)) {
+            throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+        }
+    }
+
+    /** Runs a fast query on the shard thread, and blocks for its result. */
+    <T> T query(Function<ShardState, T> query) {
+        return execute(outcome -> StateCommand.read(outcome, decision -> query.apply(decision.state())));
+    }
+
+    /** Like {@link #query}, for consumer offsets, including those that are not persisted yet. */
+    <T> T progress(Function<PendingProgress, T> query) {
+        return execute(outcome -> StateCommands.readProgress(query, outcome));
+    }
+
+    /** Runs a rule that appends records on the shard thread, and blocks until they are committed. */
+    public void change(Consumer<Decision> rule) {
+        this.<Boolean>execute(outcome -> StateCommand.write(outcome, decision -> {
+            rule.accept(decision);
+            return true;
+        }));
+    }
+
     /**
      * Submits the command and blocks for its result. Throws {@link RejectedException} if it is rejected. A command that
      * changes state requires the operator role.
@@ -155,13 +221,13 @@ public final class ShardAccess {
 
     /** Executes a command that requires the manage right on the topic. */
     <T> T changeTopic(String name, Function<Outcome<T>, Command> command) {
-        who.requireManageTopic(name);
+        principal.requireManageTopic(name);
         return execute(command, true);
     }
 
     /** Executes a command that requires the manage right on the group. */
     <T> T changeGroup(String name, Function<Outcome<T>, Command> command) {
-        who.requireManageGroup(name);
+        principal.requireManageGroup(name);
         return execute(command, true);
     }
 
@@ -179,7 +245,7 @@ public final class ShardAccess {
             }
         });
         if (!isPermitted && command.isChange()) {
-            who.requireOperator();
+            principal.requireOperator();
         }
         submit(command);
         return await(future);
@@ -189,7 +255,7 @@ public final class ShardAccess {
     private void submit(Command command) {
         for (int tries = 1; !shard().submit(command); tries++) {
             if (tries == TRIES_MAX) {
-                throw busy();
+                throw RejectedException.busy();
             }
             LockSupport.parkNanos(RETRY_NS);
         }
@@ -205,14 +271,10 @@ public final class ShardAccess {
             }
             throw new IllegalStateException("an admin request failed", e.getCause());
         } catch (TimeoutException e) {
-            throw busy();
+            throw RejectedException.busy();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RejectedException(ErrorCode.STOPPED, "the server is stopping");
         }
-    }
-
-    private static RejectedException busy() {
-        return RejectedException.busy();
     }
 }

@@ -68,8 +68,8 @@ public final class TimedMessages implements TimerAdmin {
         if (topic.isEmpty() && !id.isEmpty()) {
             throw AdminErrors.illegal("topic: '' (expected: that of the message " + id + ")");
         }
-        return shard.execute(outcome -> new NextTimers(
-                shard.shard().reader(), shard.shard().queues(), new NextTimers.Wanted(topic, id, countMax), outcome));
+        return shard.execute(outcome ->
+                new NextTimers(shard.reader(), shard.queues(), new NextTimers.Wanted(topic, id, countMax), outcome));
     }
 
     /** Returns empty if the message was delivered in the meantime. */
@@ -89,7 +89,7 @@ public final class TimedMessages implements TimerAdmin {
             throw AdminException.invalidCursor(page.after());
         }
         PendingTimers.Chunk chunk = shard.execute(outcome -> new PendingTimers(
-                shard.shard().queues(),
+                shard.queues(),
                 Integer.parseInt(cursor.group(1)),
                 Long.parseLong(cursor.group(2)),
                 page.limit(),
@@ -122,8 +122,7 @@ public final class TimedMessages implements TimerAdmin {
     }
 
     private int recall(TimerKey key) {
-        return shard.execute(
-                outcome -> new RecallTimer(shard.shard().reader(), shard.shard().queues(), key, outcome));
+        return shard.execute(outcome -> new RecallTimer(shard.reader(), shard.queues(), key, outcome));
     }
 
     @Override

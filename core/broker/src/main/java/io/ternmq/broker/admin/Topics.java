@@ -17,7 +17,6 @@ import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.retention.WaitingTopics;
@@ -71,7 +70,7 @@ public final class Topics implements TopicAdmin {
         Page<Topic> found = switch (sort) {
             case NAME -> Page.byName(topics, Topic::name, page);
             case RATE -> Page.byValue(topics, topic -> sent(topic).minute().messagesPerSecond(), Topic::name, page);
-            case MESSAGES -> Page.byValue(topics, this::messages, Topic::name, page);
+            case MESSAGES -> Page.byValue(topics, shard::messageCount, Topic::name, page);
             case WAITING -> Page.byValue(topics, topic -> waiting.ofTopic(topic.name()), Topic::name, page);
         };
         return found.map(topic -> view(topic, waiting));
@@ -116,7 +115,7 @@ public final class Topics implements TopicAdmin {
     }
 
     private PartitionView partition(Topic topic, int queueId, StoreTimes times) {
-        QueueIndex queues = shard.shard().queues();
+        QueueIndex queues = shard.queues();
         int queueNo = topic.queueNo(queueId);
         long begin = queues.minOffset(queueNo);
         long end = queues.maxOffset(queueNo);
@@ -271,8 +270,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public long purge(String name) {
         String known = shard.topic(name).name();
-        return shard.<Long>changeTopic(
-                known, outcome -> Purge.of(known, shard.shard().queues(), outcome));
+        return shard.<Long>changeTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
     }
 
     /** Returns the disk usage by category. Requires the reader role. */
@@ -281,8 +279,7 @@ public final class Topics implements TopicAdmin {
         long timerBytes = 0;
         for (Topic topic : shard.catalog().topics()) {
             if (WaitingTopics.contains(topic.name())) {
-                long[] delivered = shard.execute(outcome ->
-                        StateCommand.read(outcome, decision -> WaitingTopics.delivered(topic, decision.state())));
+                long[] delivered = shard.query(state -> WaitingTopics.delivered(topic, state));
                 timerBytes += bytes(topic, queueId -> delivered[queueId]);
             } else {
                 all.add(new StorageUse.TopicBytes(topic.name(), purpose(topic.name()), bytes(topic, queueId -> 0)));
@@ -305,7 +302,7 @@ public final class Topics implements TopicAdmin {
                 topic.name(),
                 purpose(topic.name()),
                 config.readQueues(),
-                messages(topic),
+                shard.messageCount(topic),
                 bytes(topic, queueId -> 0),
                 sent.minute().messagesPerSecond(),
                 sent.hour().messages(),
@@ -322,16 +319,9 @@ public final class Topics implements TopicAdmin {
         return shard.broker().traffic().stats(Traffic.Direction.SENT, topic.name(), "");
     }
 
-    private long messages(Topic topic) {
-        QueueIndex queues = shard.shard().queues();
-        return IntStream.of(topic.queueNos())
-                .mapToLong(queueNo -> Math.max(0, queues.maxOffset(queueNo) - queues.minOffset(queueNo)))
-                .sum();
-    }
-
     /** Estimates the size from a sample of each partition, because all topics share one log. */
     private long bytes(Topic topic, IntToLongFunction fromOffset) {
-        QueueIndex queues = shard.shard().queues();
+        QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(1);
         double bytes = 0;
         for (int queueId = 0; queueId < topic.queueCount(); queueId++) {

@@ -19,6 +19,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,18 +50,13 @@ final class Traces {
      */
     MessageTrace trace(String topic, String id) {
         MessageView message = messages.get(topic, id);
-        Map<String, Long> progress = new LinkedHashMap<>();
-        shard.<Map<String, Long>>execute(outcome -> StateCommands.readProgress(
-                        all -> {
-                            Map<String, Long> found = new LinkedHashMap<>();
-                            all.groups(message.topic()).stream()
-                                    .limit(GROUPS_MAX)
-                                    .forEach(group ->
-                                            found.put(group, all.get(group, message.topic(), message.partition())));
-                            return found;
-                        },
-                        outcome))
-                .forEach(progress::put);
+        Map<String, Long> progress = shard.progress(all -> {
+            Map<String, Long> found = new LinkedHashMap<>();
+            all.groups(message.topic()).stream()
+                    .limit(GROUPS_MAX)
+                    .forEach(group -> found.put(group, all.get(group, message.topic(), message.partition())));
+            return found;
+        });
         List<GroupTrace> groups = progress.entrySet().stream()
                 .map(group -> trace(group.getKey(), group.getValue(), message))
                 .toList();
@@ -70,9 +67,8 @@ final class Traces {
     private GroupTrace trace(String group, long nextOffset, MessageView message) {
         List<Failure> failures = new ArrayList<>();
         List<MessageView> retries = copies(Names.retryTopic(group), message);
-        retries.stream()
-                .filter(copy -> copy.attempts() > 0) // an operator's retry of a dead letter does not count as a failure
-                .forEach(copy -> failures.add(failure(copy, false)));
+        // An operator's retry of a dead letter does not count as a failure.
+        retries.stream().filter(copy -> copy.attempts() > 0).forEach(copy -> failures.add(failure(copy, false)));
         List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
         dead.forEach(copy -> failures.add(failure(copy, true)));
         failures.sort(Comparator.comparing(Failure::time));
@@ -109,21 +105,16 @@ final class Traces {
 
     /** Returns whether the group's committed offset has not yet passed this retry copy of the message. */
     private boolean isAhead(String group, MessageView copy) {
-        long next = shard.execute(
-                outcome -> StateCommands.readProgress(all -> all.get(group, copy.topic(), copy.partition()), outcome));
+        long next = shard.progress(all -> all.get(group, copy.topic(), copy.partition()));
         return copy.offset() >= next;
     }
 
     private OffsetAdmin.@Nullable Given findInFlight(String group, MessageView message, List<MessageView> retries) {
-        OffsetAdmin.Given delivered = null;
-        List<MessageView> all = new ArrayList<>(retries);
-        all.add(message);
-        for (MessageView copy : all) {
-            delivered = delivered == null
-                    ? inFlight.find(new QueueRef(group, copy.topic(), copy.partition()), copy.offset())
-                    : delivered;
-        }
-        return delivered;
+        return Stream.concat(retries.stream(), Stream.of(message))
+                .map(copy -> inFlight.find(new QueueRef(group, copy.topic(), copy.partition()), copy.offset()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the message's copies in a retry or dead-letter topic; empty if that topic does not exist. */

@@ -121,14 +121,12 @@ public final class Assignments {
         if (sharedCount < 0) {
             throw illegal("popShareQueueNum: " + sharedCount + " (expected: 0 or more)");
         }
-        Outcome<String> outcome = new LoopCallback<>(client, callback.after((String value) -> {
-            callback.onSuccess(value);
+        Outcome<String> outcome = new LoopCallback<>(client, callback.after((String stored) -> {
+            callback.onSuccess(stored);
             notifyMembers(group);
         }));
-        if (!client.submit(StateCommands.putSetting(
-                RequestMode.key(topic, group), new RequestMode(byLease, sharedCount).encode(), outcome))) {
-            callback.onRejected(RejectedException.busy());
-        }
+        String value = new RequestMode(byLease, sharedCount).encode();
+        client.submit(StateCommands.putSetting(RequestMode.key(topic, group), value, outcome), callback);
     }
 
     private void notifyMembers(String group) {

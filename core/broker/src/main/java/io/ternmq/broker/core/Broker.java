@@ -307,11 +307,9 @@ public final class Broker implements AutoCloseable {
      * stay invisible for the whole lease.
      */
     public void stopDelivery() {
-        for (int round = 0;
-                round < 2;
-                // the shard dispatches responses at the end of a batch, so all have been sent once the second command
-                // completes
-                round++) {
+        // The shard dispatches responses at the end of a batch, so all have been sent once the second command
+        // completes.
+        for (int round = 0; round < 2; round++) {
             var stopped = new CountDownLatch(1);
             boolean submitted = shard.submit(shard.leases().stopDelivery(new Outcome<>() {
                 @Override

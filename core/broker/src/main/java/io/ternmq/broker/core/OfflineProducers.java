@@ -44,15 +44,12 @@ final class OfflineProducers {
     synchronized boolean hasGone(String clientId, String address, long nowMs, long intervalMs) {
         String key = key(clientId, address);
         @Nullable OfflinePeriod known = offline.get(key);
-        boolean wasOffline = known != null
-                // if the last check is older than two intervals, the producer may have been online since then
-                && nowMs - known.untilMs <= 2 * intervalMs;
+        // If the last check is older than two intervals, the producer may have been online since then.
+        boolean wasOffline = known != null && nowMs - known.untilMs <= 2 * intervalMs;
         long sinceMs = known != null && wasOffline ? known.sinceMs : nowMs;
         offline.put(key, new OfflinePeriod(sinceMs, nowMs));
-        return wasOffline
-                // require half an interval, because a check of another of the producer's messages may come right after
-                // the first check
-                && nowMs - sinceMs >= intervalMs / 2;
+        // Half an interval must pass, because another of the producer's messages may be checked right after the first.
+        return wasOffline && nowMs - sinceMs >= intervalMs / 2;
     }
 
     private static String key(String clientId, String address) {

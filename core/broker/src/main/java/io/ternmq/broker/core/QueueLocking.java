@@ -52,20 +52,14 @@ public final class QueueLocking {
     public void lock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
         client.principal().requireReceive(group);
-        submit(client, lock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
+        client.submit(lock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }
 
     /** Releases those of the queues that the client holds. The result is their count. */
     public void unlock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
         client.principal().requireReceive(group);
-        submit(client, unlock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
-    }
-
-    private static void submit(Client client, Command command, Callback<?> callback) {
-        if (!client.submit(command)) {
-            callback.onRejected(RejectedException.busy());
-        }
+        client.submit(unlock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }
 
     /** Returns a command that releases those of the queues that the client holds. The result is their count. */

@@ -25,10 +25,6 @@ public record MemberMemory(long connectionBytesMax, long allBytesMax) {
     }
 
     static long of(Collection<TopicSubscription> subscriptions) {
-        long bytes = 0;
-        for (TopicSubscription topicSubscription : subscriptions) {
-            bytes += topicSubscription.heldBytes();
-        }
-        return bytes;
+        return subscriptions.stream().mapToLong(TopicSubscription::heldBytes).sum();
     }
 }

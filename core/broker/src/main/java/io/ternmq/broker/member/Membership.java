@@ -153,7 +153,7 @@ public final class Membership {
             group.updateKind(member.connection(), join.kind(), join.notifyMembers());
             boolean wantsSubscriptions = group.needsFullSubscriptions(join);
             group.rememberFingerprint(join.fingerprint());
-            boolean changed = onHeartbeat(group.members(), member, join.group());
+            boolean changed = replace(group.members(), member, join.group()) == null;
             ConnectionGroups own = joined(member.connection());
             if (!join.abridged()) {
                 long before = group.heldBytes();
@@ -340,11 +340,6 @@ public final class Membership {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    /** Records a heartbeat and returns whether the member is new. */
-    private boolean onHeartbeat(MemberTable members, Member member, String group) {
-        return replace(members, member, group) == null;
-    }
-
     /** Returns the connection's previous member, or null. */
     private @Nullable Member replace(MemberTable members, Member member, String group) {
         Member before = members.onHeartbeat(member, nowMs());
@@ -423,8 +418,6 @@ public final class Membership {
     }
 
     private static void notifyMembers(List<Connection> connections, String group) {
-        for (Connection connection : connections) {
-            connection.membersChanged(group);
-        }
+        connections.forEach(connection -> connection.membersChanged(group));
     }
 }

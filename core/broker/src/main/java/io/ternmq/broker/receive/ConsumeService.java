@@ -21,7 +21,6 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.record.CommittedOffset;
@@ -91,8 +90,8 @@ public final class ConsumeService {
         if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
-            boolean unused = client.submit(
-                    broker.queueOwnership().commit(offset, claim, Outcome.ignored())); // a lost commit is repeated soon
+            // A lost commit is repeated soon.
+            boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));
         }
     }
 
@@ -171,10 +170,8 @@ public final class ConsumeService {
     /** Queries the number of a group's pending long polls over all queues of a topic. */
     public void countWaiting(Client client, String group, String topic, Callback<Integer> callback) {
         client.principal().requireViewGroup(group);
-        submit(
-                client,
-                broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)),
-                callback);
+        client.submit(
+                broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)), callback);
     }
 
     /**
@@ -245,13 +242,6 @@ public final class ConsumeService {
             step.finish();
         });
         return true;
-    }
-
-    /** Submits a command to the shard, or rejects the request as busy. */
-    static void submit(Client client, Command command, Callback<?> callback) {
-        if (!client.submit(command)) {
-            callback.onRejected(RejectedException.busy());
-        }
     }
 
     /**

@@ -47,15 +47,7 @@ public record LeaseRequest(
     /** @param deadlineMs the long-poll deadline on the shard's monotonic clock; 0 to return immediately */
     LeasePoll.Request toWaitRequest(long deadlineMs) {
         return new LeasePoll.Request(
-                group,
-                topic,
-                queueId,
-                fromLatest,
-                TagHashFilter.of(subscription)::matches,
-                isOrdered,
-                withRetries,
-                deadlineMs,
-                lane);
+                group, topic, queueId, fromLatest, subscription::mayMatch, isOrdered, withRetries, deadlineMs, lane);
     }
 
     /**

@@ -36,8 +36,7 @@ public final class Offsets {
         client.principal().requireReceive(offset.group());
         Connection member = client.member();
         Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
-        ConsumeService.submit(
-                client,
+        client.submit(
                 member == null
                         ? StateCommands.commitOffset(offset, outcome)
                         : broker.queueOwnership().commit(offset, member, outcome),
@@ -47,8 +46,7 @@ public final class Offsets {
     /** Queries the committed offset; {@link #NONE} if there is none. */
     public void committed(Client client, String group, String topic, int queueId, Callback<Long> callback) {
         client.principal().requireViewGroup(group);
-        ConsumeService.submit(
-                client,
+        client.submit(
                 StateCommands.readProgress(
                         progress -> progress.get(group, topic, queueId), new LoopCallback<>(client, callback)),
                 callback);

@@ -10,6 +10,7 @@ import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.filter.RecordFilter;
@@ -125,6 +126,10 @@ final class ReadJob {
         broker().authorizer().requireDeliver(principal, request.topic(), request.group());
     }
 
+    private TagFilter tags() {
+        return request.subscription().tagHashes().length == 0 ? TagFilter.ALL : request.subscription()::mayMatch;
+    }
+
     void onWaitRejected(RejectedException rejection) {
         client.endWaiting();
         response.onRejected(rejection);
@@ -145,8 +150,7 @@ final class ReadJob {
         }
         QueueRef queue = new QueueRef(request.group(), request.topic(), request.queueId());
         Connection connection = member;
-        ConsumeService.submit(
-                client,
+        client.submit(
                 ownership()
                         .acquire(
                                 queue,
@@ -163,9 +167,8 @@ final class ReadJob {
         if (acquired) {
             read();
         } else if (request.waitMs() > 0) {
-            retryLater(
-                    QueueOwnership.RETRY_MS,
-                    OffsetReadResult.Kind.NOTHING); // other members hold the queue: behave as if it were empty
+            // Other members hold the queue: behave as if it were empty.
+            retryLater(QueueOwnership.RETRY_MS, OffsetReadResult.Kind.NOTHING);
         } else {
             end(OffsetReadResult.Kind.NOTHING, request.offset());
         }
@@ -293,8 +296,7 @@ final class ReadJob {
             return null;
         }
         var locations = new LongArrayList();
-        var tags = TagHashFilter.of(request.subscription());
-        ReadResult result = shard().reader().locate(queueNo, offset, limits, tags, readableTo, locations, scratch);
+        ReadResult result = shard().reader().locate(queueNo, offset, limits, tags(), readableTo, locations, scratch);
         return result.count() == 0
                 ? null
                 : () -> {
@@ -322,7 +324,7 @@ final class ReadJob {
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
-        var tags = TagHashFilter.of(request.subscription());
+        TagFilter tags = tags();
         return filter == null && done == null
                 ? shard().reader().read(queueNo, offset, limits, tags, records, scratch)
                 : new FilteredRead(new FilteredRead.Wanted(tags, filter, done), limits, records)
@@ -370,8 +372,7 @@ final class ReadJob {
             end(OffsetReadResult.Kind.OUT_OF_RANGE, maxOffset);
             return;
         }
-        ConsumeService.submit(
-                client,
+        client.submit(
                 StateCommands.readProgress(
                         progress -> progress.get(request.group(), request.topic(), request.queueId()),
                         new LoopCallback<>(

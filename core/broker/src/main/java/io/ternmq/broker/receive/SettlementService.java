@@ -30,9 +30,7 @@ public final class SettlementService {
      */
     public void settle(Client client, LeaseHandle lease, Settlement settlement, Callback<ChangedLease> callback) {
         client.principal().requireReceive(lease.queue().group());
-        if (!client.submit(command(lease, settlement, client, callback))) {
-            callback.onRejected(RejectedException.busy());
-        }
+        client.submit(command(lease, settlement, client, callback), callback);
     }
 
     /**

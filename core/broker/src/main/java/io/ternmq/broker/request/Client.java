@@ -5,6 +5,8 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,13 @@ public interface Client {
      * now. Returns false if the shard is overloaded.
      */
     boolean submit(Command command);
+
+    /** Like {@link #submit(Command)}, and rejects the request as busy if the shard is overloaded. */
+    default void submit(Command command, Callback<?> callback) {
+        if (!submit(command)) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
 
     /** Returns the queue of completions for the client's event loop. Callable from any thread. */
     LoopReplies replies();

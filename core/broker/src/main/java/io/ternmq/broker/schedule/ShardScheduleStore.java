@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -120,16 +119,15 @@ public final class ShardScheduleStore implements ScheduleStore {
     }
 
     private boolean change(Consumer<Decision> change) {
-        return write(() -> shard.<Boolean>execute(outcome -> StateCommand.write(outcome, decision -> {
+        return write(() -> shard.change(decision -> {
             decision.requireSpace(Decision.RECORDS_BYTES + ScheduleDefinition.BODY_BYTES_MAX * 2L);
             change.accept(decision);
-            return true;
-        })));
+        }));
     }
 
-    private boolean write(Supplier<?> write) {
+    private boolean write(Runnable write) {
         try {
-            Object unused = write.get();
+            write.run();
             return true;
         } catch (RejectedException rejection) {
             mayHaveChanged = true;

@@ -60,8 +60,8 @@ final class Placement {
             return atTime(request, writer, dueMs);
         }
         if (properties.isRequest() && !options.clusterName().isEmpty()) {
-            writer.change(updated ->
-                    updated.put(PropertyNames.CLUSTER, options.clusterName())); // lets the responder route its reply
+            // The cluster name lets the responder route its reply.
+            writer.change(updated -> updated.put(PropertyNames.CLUSTER, options.clusterName()));
         }
         return immediate(request, writer);
     }

@@ -117,9 +117,7 @@ public final class ProduceService {
         Principal principal = client.principal();
         principal.requireAuthenticated();
         Predicate<String> mayDecide = principal.mayUseAll() ? null : principal::maySend;
-        if (!client.submit(shard.transactions().end(end, mayDecide, new LoopCallback<>(client, callback)))) {
-            callback.onRejected(RejectedException.busy());
-        }
+        client.submit(shard.transactions().end(end, mayDecide, new LoopCallback<>(client, callback)), callback);
     }
 
     private @Nullable Topic topic(String name) {
@@ -152,9 +150,7 @@ public final class ProduceService {
     private void createTopicAndSend(
             TopicConfig config, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         SendAfterTopicCreation pending = new SendAfterTopicCreation(this, client, produceRequest.retain(), answer);
-        if (!client.submit(StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending)))) {
-            pending.onRejected(RejectedException.busy());
-        }
+        client.submit(StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending)), pending);
     }
 
     private void sendOne(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {

@@ -52,9 +52,7 @@ public final class RecallService {
                 shard.queues(),
                 key,
                 new LoopCallback<>(client, callback.after(count -> onRecallResult(client, key, count, callback))));
-        if (!client.submit(command)) {
-            callback.onRejected(RejectedException.busy());
-        }
+        client.submit(command, callback);
     }
 
     private TimerKey key(String topic, String text) {

@@ -98,9 +98,7 @@ public final class SendBackService {
                     : StateCommands.putTopicIfAbsent(
                             copy.destination(),
                             new LoopCallback<>(client, callback.after(home -> store(client, copy, callback))));
-            if (!client.submit(command)) {
-                throw RejectedException.busy();
-            }
+            client.submit(command, callback);
         } catch (RejectedException e) {
             callback.onRejected(e);
         }

@@ -31,8 +31,6 @@ public final class UniqueKeys {
     private long nextMonthMs;
     private short counter;
 
-    public UniqueKeys() {}
-
     /** Returns a fresh prefix from which {@link #of} derives the keys of one request. Thread-safe. */
     public static String newPrefix(long nowMs) {
         String key = new UniqueKeys().next(nowMs);
