@@ -279,17 +279,17 @@ public final class AccountRecords {
     }
 
     /** Stores a token for an existing user. */
-    public AccessToken putToken(SettingStore.Edit edit, AccessToken accessToken) {
-        Account unused = requireExisting(edit, accessToken.user());
+    public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
+        requireExisting(edit, token.user());
         requireCapacity(edit, SettingKey.ACCOUNT_TOKENS, "tokens");
         edit.requireSpace();
-        edit.put(AccessToken.key(accessToken.digest()), accessToken.format());
-        return accessToken;
+        edit.put(AccessToken.key(token.digest()), token.format());
+        return token;
     }
 
-    public AccessToken deleteToken(SettingStore.Edit edit, AccessToken accessToken) {
-        edit.delete(AccessToken.key(accessToken.digest()));
-        return accessToken;
+    public AccessToken deleteToken(SettingStore.Edit edit, AccessToken token) {
+        edit.delete(AccessToken.key(token.digest()));
+        return token;
     }
 
     private static void requireCapacity(SettingStore.Edit edit, String namespace, String what) {

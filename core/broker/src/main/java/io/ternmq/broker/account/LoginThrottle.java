@@ -78,7 +78,7 @@ public final class LoginThrottle {
                 evict(nowMs);
             }
             failed(new Source(address, name), FREE_BY_NAME, nowMs).unreported++;
-            History unused = failed(new Source(address, ANY_NAME), FREE_BY_ADDRESS, nowMs);
+            failed(new Source(address, ANY_NAME), FREE_BY_ADDRESS, nowMs);
             isEmpty = false;
         }
     }

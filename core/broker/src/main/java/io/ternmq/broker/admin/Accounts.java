@@ -96,7 +96,7 @@ public final class Accounts implements AccountAdmin {
     public List<TokenView> tokens(@Nullable String user) {
         caller.requireAdmin();
         return tokens().stream()
-                .filter(accessToken -> user == null || accessToken.user().equals(user))
+                .filter(token -> user == null || token.user().equals(user))
                 .map(Accounts::viewOf)
                 .toList();
     }
@@ -105,9 +105,9 @@ public final class Accounts implements AccountAdmin {
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
         caller.requireAdmin();
         String secret = AccessToken.PREFIX + Secrets.random();
-        AccessToken accessToken =
+        AccessToken token =
                 records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
-        AccessToken created = store.change(edit -> records.putToken(edit, accessToken));
+        AccessToken created = store.change(edit -> records.putToken(edit, token));
         return new NewToken(secret, viewOf(created));
     }
 
@@ -115,11 +115,11 @@ public final class Accounts implements AccountAdmin {
     public TokenView deleteToken(String id) {
         caller.requireAdmin();
         AccessToken found = tokens().stream()
-                .filter(accessToken -> accessToken.id().equals(id))
+                .filter(token -> token.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new RejectedException(
                         ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
-        AccessToken unused = store.change(edit -> records.deleteToken(edit, found));
+        store.change(edit -> records.deleteToken(edit, found));
         return viewOf(found);
     }
 
@@ -145,13 +145,13 @@ public final class Accounts implements AccountAdmin {
                 Instant.ofEpochMilli(account.createdMs()));
     }
 
-    private static TokenView viewOf(AccessToken accessToken) {
+    private static TokenView viewOf(AccessToken token) {
         return new TokenView(
-                accessToken.id(),
-                accessToken.user(),
-                accessToken.label(),
-                Instant.ofEpochMilli(accessToken.createdMs()),
-                accessToken.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(accessToken.expiresMs()));
+                token.id(),
+                token.user(),
+                token.label(),
+                Instant.ofEpochMilli(token.createdMs()),
+                token.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(token.expiresMs()));
     }
 
     private static void checkPattern(Grant grant) {

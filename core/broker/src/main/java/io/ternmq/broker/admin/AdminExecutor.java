@@ -142,9 +142,9 @@ public final class AdminExecutor implements AutoCloseable {
     }
 
     private <T> Completion execute(
-            AdminService adminService, Function<AdminService, T> request, Callback<? super T> callback) {
+            AdminService admin, Function<AdminService, T> request, Callback<? super T> callback) {
         try {
-            T result = request.apply(adminService);
+            T result = request.apply(admin);
             return guarded(() -> callback.onSuccess(result), callback);
         } catch (RejectedException rejection) {
             return guarded(() -> callback.onRejected(rejection), callback);

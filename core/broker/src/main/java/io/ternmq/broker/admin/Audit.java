@@ -1,7 +1,6 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.AuditAdmin;
-import io.ternmq.admin.SentMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -31,7 +30,7 @@ final class Audit {
      */
     void append(String action, String subject, byte[] line) {
         if (shard.catalog().topic(AuditAdmin.TOPIC) == null) {
-            Topic unused = shard.execute(
+            shard.<Topic>execute(
                     outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of(AuditAdmin.TOPIC, 1), outcome));
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
@@ -39,7 +38,6 @@ final class Audit {
             // A separator in the key would fail the send, and leave the change unrecorded.
             properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
-        SentMessage unused =
-                shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));
+        shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));
     }
 }

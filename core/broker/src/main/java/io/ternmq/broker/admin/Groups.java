@@ -115,7 +115,7 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public void replace(Settings group) {
-        GroupConfig unused = put(new GroupConfig(
+        put(new GroupConfig(
                 group.name(),
                 group.consumeEnabled(),
                 group.broadcastEnabled(),
@@ -178,7 +178,7 @@ public final class Groups implements GroupAdmin {
      */
     public GroupConfig put(GroupConfig config) {
         GroupConfig stored = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
-        Topic unused = shard.changeGroup(
+        shard.<Topic>changeGroup(
                 stored.name(), outcome -> StateCommands.putTopicIfAbsent(TopicTemplate.retryTopic(stored), outcome));
         return stored;
     }
@@ -192,7 +192,7 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public boolean remove(String name, boolean withOffsets) {
-        return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
+        return shard.changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
     private GroupView view(GroupConfig group, boolean withPartitions) {
@@ -208,8 +208,8 @@ public final class Groups implements GroupAdmin {
                 .toList();
         consumption.of(group.name(), visible).stream()
                 .collect(Collectors.groupingBy(PartitionOffsets::topic))
-                .forEach((topic, partitionOffsets) -> topics.put(
-                        topic, progress(group.name(), topic, partitionOffsets, filters.get(topic), withPartitions)));
+                .forEach((topic, offsets) ->
+                        topics.put(topic, progress(group.name(), topic, offsets, filters.get(topic), withPartitions)));
         for (String topic : new TreeSet<>(filters.keySet())) {
             topics.putIfAbsent(topic, new TopicProgress(topic, 0, 0, filters.get(topic), null));
         }

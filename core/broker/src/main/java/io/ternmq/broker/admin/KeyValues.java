@@ -41,14 +41,13 @@ public final class KeyValues implements KeyValueAdmin {
     @Override
     public void put(String namespace, String key, String value) {
         rejectInternal(namespace);
-        String unused =
-                shard.execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
+        shard.<String>execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
     }
 
     @Override
     public boolean remove(String namespace, String key) {
         rejectInternal(namespace);
-        return shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(new SettingKey(namespace, key), outcome));
+        return shard.execute(outcome -> StateCommands.deleteSetting(new SettingKey(namespace, key), outcome));
     }
 
     private static void rejectInternal(String namespace) {

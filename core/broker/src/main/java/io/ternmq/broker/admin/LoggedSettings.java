@@ -28,7 +28,7 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
 
     @Override
     public void put(SettingKey key, String value) {
-        String unused = shard.execute(outcome -> StateCommands.putSetting(key, value, outcome));
+        shard.<String>execute(outcome -> StateCommands.putSetting(key, value, outcome));
     }
 
     @Override

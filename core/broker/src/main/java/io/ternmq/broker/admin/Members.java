@@ -147,6 +147,6 @@ public final class Members implements MemberAdmin {
                         stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
                     }
                 });
-        String unused = ShardAccess.await(stored);
+        ShardAccess.await(stored);
     }
 }

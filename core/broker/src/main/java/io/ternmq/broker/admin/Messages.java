@@ -262,7 +262,7 @@ public final class Messages implements MessageAdmin {
     private long[] positionsByKey(MessageKeyQuery query) {
         LongArrayList positions = new LongArrayList();
         try {
-            int unused = shard.shard()
+            shard.shard()
                     .keys()
                     .find(
                             KeyHash.of(query.topic(), query.key()),
@@ -304,25 +304,19 @@ public final class Messages implements MessageAdmin {
         Topic topic = shard.topic(topicName);
         int count = 0;
         long rest = 0;
-        for (PartitionOffsets partitionOffsets : new Consumption(shard).of(group, List.of(topicName))) {
-            long next = partitionOffsets.next();
-            if (partition != null && partition != partitionOffsets.partition()) {
+        for (PartitionOffsets offsets : new Consumption(shard).of(group, List.of(topicName))) {
+            long next = offsets.next();
+            if (partition != null && partition != offsets.partition()) {
                 continue;
             }
             if (count < countMax) {
                 ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
                 ReadResult result = shard.reader()
-                        .read(
-                                topic.queueNo(partitionOffsets.partition()),
-                                next,
-                                limits,
-                                TagFilter.ALL,
-                                sink,
-                                shard.scratch());
+                        .read(topic.queueNo(offsets.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());
                 count += result.count();
                 next = result.nextOffset();
             }
-            rest += Math.max(0, partitionOffsets.end() - next);
+            rest += Math.max(0, offsets.end() - next);
         }
         return rest;
     }

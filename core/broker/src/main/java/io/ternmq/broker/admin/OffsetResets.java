@@ -117,8 +117,7 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     private void store(String group, List<CommittedOffset> offsets) {
-        List<CommittedOffset> unused =
-                shard.changeGroup(group, outcome -> StateCommands.resetOffsets(offsets, outcome));
+        shard.<List<CommittedOffset>>changeGroup(group, outcome -> StateCommands.resetOffsets(offsets, outcome));
     }
 
     /** Pull consumers track their own position and ignore a reset from the server. */
@@ -167,7 +166,7 @@ public final class OffsetResets implements OffsetAdmin {
         if (open.isPresent()) {
             LeaseHandle handle =
                     new LeaseHandle(queue, new long[] {offset}, open.get().sinceMs());
-            LeaseStatus unused = shard.execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
+            shard.<LeaseStatus>execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
             return;
         }
         long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), partition));

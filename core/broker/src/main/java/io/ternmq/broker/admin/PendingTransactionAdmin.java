@@ -60,7 +60,7 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
                         ErrorCode.UNKNOWN_TRANSACTION,
                         "transaction: " + id + " (expected: one that is still pending)"));
         TransactionEnd.Verdict verdict = commit ? TransactionEnd.Verdict.COMMIT : TransactionEnd.Verdict.ROLL_BACK;
-        TransactionEnd unused = shard.execute(outcome -> shard.shard()
+        shard.<TransactionEnd>execute(outcome -> shard.shard()
                 .transactions()
                 .end(new TransactionEnd(id, half.offset(), half.producerGroup(), verdict), outcome));
     }

@@ -2,7 +2,6 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
-import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
@@ -137,7 +136,7 @@ public final class TimedMessages implements TimerAdmin {
             // both
             return;
         }
-        SentMessage unused = shard.producer()
+        shard.producer()
                 .send(
                         deliverAt == null
                                 ? copy
@@ -148,7 +147,7 @@ public final class TimedMessages implements TimerAdmin {
                                                 Long.toString(deliverAt.toEpochMilli()))));
         if (recall(key) == 0) { // the original was delivered before it could be cancelled
             if (deliverAt != null) {
-                int unusedCount = recall(new TimerKey(key.topic(), key.uniqueKey(), deliverAt.toEpochMilli()));
+                recall(new TimerKey(key.topic(), key.uniqueKey(), deliverAt.toEpochMilli()));
             }
             throw unknown(handle);
         }

@@ -182,7 +182,7 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public void replace(Settings topic) {
-        Topic unused = set(new TopicConfig(
+        set(new TopicConfig(
                 topic.name(),
                 topic.readQueues(),
                 topic.writeQueues(),
@@ -264,13 +264,13 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public boolean remove(String name) {
-        return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
+        return shard.changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
 
     @Override
     public long purge(String name) {
         String known = shard.topic(name).name();
-        return shard.<Long>changeTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
+        return shard.changeTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
     }
 
     /** Returns the disk usage by category. Requires the reader role. */

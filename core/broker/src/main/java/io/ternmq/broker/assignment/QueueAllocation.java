@@ -39,9 +39,9 @@ enum QueueAllocation {
 
     /** Returns the named strategy, or null if it is unknown. */
     static @Nullable QueueAllocation of(String label) {
-        for (QueueAllocation queueAllocation : values()) {
-            if (queueAllocation.label.equals(label)) {
-                return queueAllocation;
+        for (QueueAllocation allocation : values()) {
+            if (allocation.label.equals(label)) {
+                return allocation;
             }
         }
         return null;

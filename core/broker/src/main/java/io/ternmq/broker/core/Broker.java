@@ -290,7 +290,7 @@ public final class Broker implements AutoCloseable {
 
     /** Removes members whose heartbeat timed out, and expired queue locks. */
     public void removeExpired() {
-        int unusedCount = membership.removeExpired();
+        membership.removeExpired();
         if (membership.locks().hasExpired()) {
             boolean unusedSubmitted = shard.submit(locking.removeExpired());
         }

@@ -67,7 +67,7 @@ public final class GroupAutoCreator {
         try {
             GroupConfig wanted = group == null ? GroupConfig.of(name) : group;
             if (group == null && !shard.memory().hasCapacity(MemoryUse.METADATA, HeapBytes.of(wanted))) {
-                String unused = shard.memory().reportRejection(MemoryUse.METADATA);
+                shard.memory().reportRejection(MemoryUse.METADATA);
                 return;
             }
             if (group == null) {

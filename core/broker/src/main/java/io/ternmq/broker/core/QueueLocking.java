@@ -115,7 +115,7 @@ public final class QueueLocking {
 
     /** Releases the locks that could not be persisted. */
     private Locked without(List<LockedQueue> unpersisted, Locked locked, String group, String clientId) {
-        List<LockedQueue> unused = locks.unlock(group, clientId, unpersisted);
+        locks.unlock(group, clientId, unpersisted);
         List<LockedQueue> queues = new ArrayList<>(locked.queues());
         queues.removeAll(unpersisted);
         List<LockedQueue> taken = new ArrayList<>(locked.acquired());

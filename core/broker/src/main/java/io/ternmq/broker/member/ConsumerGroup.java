@@ -65,10 +65,9 @@ final class ConsumerGroup {
 
     /** Replaces existing subscriptions with newer versions. */
     void renew(Collection<TopicSubscription> requested) {
-        for (TopicSubscription topicSubscription : requested) {
+        for (TopicSubscription subscription : requested) {
             subscriptions.computeIfPresent(
-                    topicSubscription.topic(),
-                    (topic, old) -> topicSubscription.version() > old.version() ? topicSubscription : old);
+                    subscription.topic(), (topic, old) -> subscription.version() > old.version() ? subscription : old);
         }
         heldBytes = MemberMemory.of(subscriptions.values());
     }
@@ -80,11 +79,11 @@ final class ConsumerGroup {
     boolean subscribe(Collection<TopicSubscription> requested) {
         boolean changed = false;
         Set<String> topics = new HashSet<>();
-        for (TopicSubscription topicSubscription : requested) {
-            topics.add(topicSubscription.topic());
-            TopicSubscription old = subscriptions.get(topicSubscription.topic());
-            if (old == null || topicSubscription.version() > old.version()) {
-                subscriptions.put(topicSubscription.topic(), topicSubscription);
+        for (TopicSubscription subscription : requested) {
+            topics.add(subscription.topic());
+            TopicSubscription old = subscriptions.get(subscription.topic());
+            if (old == null || subscription.version() > old.version()) {
+                subscriptions.put(subscription.topic(), subscription);
                 changed |= old == null;
             }
         }

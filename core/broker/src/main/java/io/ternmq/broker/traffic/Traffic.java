@@ -168,8 +168,8 @@ public final class Traffic {
 
     /** Reports the totals of each meter. Streams beyond {@link #METERS_MAX} appear only in the overall sums. */
     public void forEachTotal(TotalSink sink) {
-        meters.forEach((meterKey, meter) -> sink.accept(
-                meterKey.direction, meterKey.topic, meterKey.group, meter.messageCount(), meter.byteCount()));
+        meters.forEach((key, meter) ->
+                sink.accept(key.direction, key.topic, key.group, meter.messageCount(), meter.byteCount()));
     }
 
     public long sentBytes() {
@@ -184,10 +184,10 @@ public final class Traffic {
         return meters.size();
     }
 
-    private void add(MeterKey meterKey, int messages, long bytes, long nowMs) {
-        Meter meter = meters.get(meterKey);
+    private void add(MeterKey key, int messages, long bytes, long nowMs) {
+        Meter meter = meters.get(key);
         if (meter == null) {
-            meter = newMeter(meterKey, nowMs);
+            meter = newMeter(key, nowMs);
         }
         if (meter != null) {
             meter.add(messages, bytes, nowMs);

@@ -79,7 +79,7 @@ public final class StateCommands {
      * @throws IllegalArgumentException if a rate attribute is invalid
      */
     public static Command putGroup(GroupConfig config, Outcome<GroupConfig> outcome) {
-        GroupRates unused = GroupRates.of(config);
+        GroupRates.of(config);
         return StateCommand.write(outcome, d -> putGroup(d, config));
     }
 
@@ -321,7 +321,7 @@ public final class StateCommands {
     /** Pending offsets cannot be written while the disk is full, so their number is bounded. */
     private static void checkPending(Decision decision, CommittedOffset offset) {
         checkOffset(decision, offset);
-        long unused = admitOffset(decision, offset, 0);
+        admitOffset(decision, offset, 0);
         if (decision.progress().isFull()) {
             decision.requireSpace(Decision.RECORDS_BYTES);
         }

@@ -246,7 +246,7 @@ public final class Compaction implements Relocator {
         if (!log.hasSpace(copyBytes + (movesAll ? 2 * Decision.RECORDS_BYTES : 0), true)) {
             return -1;
         }
-        ReadStatus readStatus = log.reader()
+        ReadStatus status = log.reader()
                 .readEntry(
                         entry,
                         0,
@@ -256,16 +256,16 @@ public final class Compaction implements Relocator {
                         },
                         scratch);
         // a cluster repairs a corrupt message from a replica within seconds
-        boolean mayRecover = readStatus == ReadStatus.UNREADABLE || (movesAll && readStatus == ReadStatus.DAMAGED);
+        boolean mayRecover = status == ReadStatus.UNREADABLE || (movesAll && status == ReadStatus.DAMAGED);
         if (mayRecover && shouldRetry(decision.nowMs())) {
             return -1;
         }
-        if (movesAll && readStatus == ReadStatus.UNREADABLE && log.hasSpace(copyBytes, false)) {
+        if (movesAll && status == ReadStatus.UNREADABLE && log.hasSpace(copyBytes, false)) {
             blockedPosition = entry.position(0);
             nextRetryMs = decision.nowMs() + RETRY_TIMEOUT_MS;
             return -1;
         }
-        if (readStatus == ReadStatus.READ) {
+        if (status == ReadStatus.READ) {
             retryDeadlineMs = 0;
             return size;
         }

@@ -267,7 +267,7 @@ final class CompactionScan {
     private @Nullable Candidate read(int queueNo, int i, ReadScratch scratch) {
         long position = entries.position(i);
         Found<Candidate> found = new Found<>();
-        ReadStatus readStatus = log.reader()
+        ReadStatus status = log.reader()
                 .readEntry(
                         entries,
                         i,
@@ -281,7 +281,7 @@ final class CompactionScan {
                             return true;
                         },
                         scratch);
-        return readStatus == ReadStatus.UNREADABLE
+        return status == ReadStatus.UNREADABLE
                 ? new Candidate(queueNo, entries.offset(i), position, entries.size(i), null, false)
                 : found.result;
     }
@@ -333,7 +333,7 @@ final class CompactionScan {
      */
     private long offsetOfVersion(Candidate candidate, long position, ReadScratch scratch) {
         Found<Long> found = new Found<>();
-        ReadStatus readStatus = log.reader()
+        ReadStatus status = log.reader()
                 .tryReadAt(
                         candidate.queueNo(),
                         position,
@@ -345,7 +345,7 @@ final class CompactionScan {
                             return true;
                         },
                         scratch);
-        if (readStatus == ReadStatus.UNREADABLE) {
+        if (status == ReadStatus.UNREADABLE) {
             return UNREADABLE;
         }
         Long offset = found.result;

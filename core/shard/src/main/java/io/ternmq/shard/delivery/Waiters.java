@@ -62,9 +62,8 @@ public final class Waiters {
         }
         List<Waiting> waiting = byQueue.get(queueNo);
         if (waiting != null) {
-            for (int i = waiting.size() - 1;
-                    i >= 0;
-                    i--) { // backwards, so the element swapped in by a removal was already visited
+            // Backwards, so that the element swapped in by a removal was already visited.
+            for (int i = waiting.size() - 1; i >= 0; i--) {
                 Waiting waiter = waiting.get(i);
                 if (waiter.command.wants(tagHash) || waiter.command.isAbandoned()) {
                     remove(waiting, waiter);

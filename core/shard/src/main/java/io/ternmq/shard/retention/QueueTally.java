@@ -2,7 +2,6 @@ package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
-import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
@@ -152,7 +151,7 @@ final class QueueTally {
     /** Returns the offset and store time of the first valid message from an offset on, or {@link #UNKNOWN}. */
     private long[] read(long from, Source source) {
         long[] found = {UNKNOWN, UNKNOWN};
-        ReadResult unused = source.log()
+        source.log()
                 .reader()
                 .read(
                         queueNo,

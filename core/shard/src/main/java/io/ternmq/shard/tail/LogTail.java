@@ -195,7 +195,7 @@ public final class LogTail {
             position[0] = origin(log, queue, record.wrap(buffer, index, length));
             return true;
         };
-        ReadResult unused = log.reader().read(queue.number, offset, ONE, TagFilter.ALL, sink, scratch);
+        log.reader().read(queue.number, offset, ONE, TagFilter.ALL, sink, scratch);
         return position[0];
     }
 

@@ -49,7 +49,7 @@ final class MoveTimers extends Command {
         TimerKey key = TimerKey.of(record);
         isPlaced = false;
         delivery.due().attempt(record, delivery.queueNo(slot), offset, decision, () -> {
-            EncodedMessage unused = PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
+            PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
             isPlaced = true;
         });
         if (!isPlaced) {

@@ -2,7 +2,6 @@ package io.ternmq.shard.timer;
 
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
-import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
@@ -78,7 +77,7 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
         }
         if (key.dueMs() < timers.firedMs()) { // a timer that was overdue when sent is in the current slot
             scannedOffset = 0;
-            int unused = cancelIn(decision, TimerSlots.queueId(0, timers.hand()), Integer.MAX_VALUE, scratch);
+            cancelIn(decision, TimerSlots.queueId(0, timers.hand()), Integer.MAX_VALUE, scratch);
         }
         return true;
     }
@@ -103,7 +102,7 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
     }
 
     private void cancel(Decision decision, int slot, int queueNo, long offset, ReadScratch scratch) {
-        ReadResult unused = reader.read(
+        reader.read(
                 queueNo,
                 offset,
                 ReadLimits.ONE,

@@ -26,7 +26,7 @@ final class SlotMessages {
 
     /** Reads the message at an offset, unless it is corrupt. */
     void readOne(int queueNo, long offset, RecordSink sink) {
-        ReadResult unused = log.reader().read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
+        log.reader().read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
     }
 
     /** Reads from an offset, and returns the offset after the messages read or deleted. */

@@ -132,7 +132,7 @@ public final class HalfMessageCopier {
 
     private <T> @Nullable T read(HalfMessage half, Function<MessageRecord, T> use) {
         Found<T> found = new Found<>();
-        ReadStatus readStatus = reader.tryReadAt(
+        ReadStatus status = reader.tryReadAt(
                 queueNo.getAsInt(),
                 half.position(),
                 (buffer, index, length, offset) -> {
@@ -140,7 +140,7 @@ public final class HalfMessageCopier {
                     return true;
                 },
                 scratch);
-        unreadable = readStatus == ReadStatus.UNREADABLE;
+        unreadable = status == ReadStatus.UNREADABLE;
         return found.result;
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions {
     private final TransactionSettings settings;
     private final HalfMessageCopier copier;
-    private final TransactionCheckScheduler transactionCheckScheduler;
+    private final TransactionCheckScheduler scheduler;
     private final Relocator relocator;
     private volatile int undecidedMax;
     private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
@@ -37,7 +37,7 @@ public final class Transactions {
         this.settings = settings;
         this.undecidedMax = settings.undecidedMax();
         this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
-        this.transactionCheckScheduler = new TransactionCheckScheduler(
+        this.scheduler = new TransactionCheckScheduler(
                 settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
         this.relocator = new HalfMessageRelocator(state, copier, lost);
     }
@@ -85,12 +85,12 @@ public final class Transactions {
 
     /** Returns when the next check is due, in epoch milliseconds, or {@link Long#MAX_VALUE} if none is. */
     public long nextDueMs() {
-        return transactionCheckScheduler.nextDueMs();
+        return scheduler.nextDueMs();
     }
 
     /** Submits a command for the checks that are due, and returns the number of commands. */
     public int check(long nowMs, Consumer<Command> executor) {
-        return transactionCheckScheduler.check(nowMs, executor);
+        return scheduler.check(nowMs, executor);
     }
 
     public Relocator relocator() {

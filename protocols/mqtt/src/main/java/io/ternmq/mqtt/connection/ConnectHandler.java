@@ -13,17 +13,17 @@ import java.util.UUID;
 
 /** Handles one CONNECT: checks it, authenticates, opens the session, stores the will, and responds. */
 final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final MqttConnection client;
     private final ClientPacket.Connect packet;
     private final MqttConnectionLimits limits;
     private final String clientId;
 
-    ConnectHandler(MqttConnections mqttConnections, MqttConnection client, ClientPacket.Connect packet) {
-        this.mqttConnections = mqttConnections;
+    ConnectHandler(MqttConnections connections, MqttConnection client, ClientPacket.Connect packet) {
+        this.connections = connections;
         this.client = client;
         this.packet = packet;
-        this.limits = mqttConnections.limits();
+        this.limits = connections.limits();
         this.clientId = packet.clientId().isEmpty()
                 ? "auto-" + UUID.randomUUID().toString().replace("-", "")
                 : packet.clientId();
@@ -31,8 +31,8 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
 
     /** @throws PacketRejection if the client is rejected before its authentication */
     void connect() {
-        mqttConnections.admit(client);
-        MemoryAccount memory = mqttConnections.pubSub().memory();
+        connections.admit(client);
+        MemoryAccount memory = connections.pubSub().memory();
         if (!client.charge(clientId.length(), false)) {
             onRejected(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
             return;
@@ -95,9 +95,9 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
     /** Authenticates off the event loop, because checking a password is slow. */
     private void login() {
         X509Certificate certificate = client.certificate();
-        mqttConnections.pubSub().offload(() -> {
+        connections.pubSub().offload(() -> {
             try {
-                Principal user = mqttConnections
+                Principal user = connections
                         .pubSub()
                         .access()
                         .login(client.address(), packet.userName(), packet.password(), certificate);
@@ -116,19 +116,19 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         Will will = packet.will();
         if (will != null) {
             try {
-                client.attach(mqttConnections.wills().admit(clientId, user, client.address(), will));
+                client.attach(connections.wills().admit(clientId, user, client.address(), will));
             } catch (PacketRejection rejection) {
                 client.reject(rejection.reason(), rejection.detail());
                 return;
             }
         }
-        MqttSessions sessions = mqttConnections.sessions();
+        MqttSessions sessions = connections.sessions();
         long expiryS = client.isV5() || packet.isCleanStart() ? packet.expiryS() : sessions.expirySMax();
         if (expiryS > sessions.expirySMax()) {
-            mqttConnections.reportLowered("mqtt.session-expiry-max", clientId, expiryS, sessions.expirySMax());
+            connections.reportLowered("mqtt.session-expiry-max", clientId, expiryS, sessions.expirySMax());
         }
         if (keepAliveS() != packet.keepAliveS()) {
-            mqttConnections.reportLowered("mqtt.keep-alive-max", clientId, packet.keepAliveS(), keepAliveS());
+            connections.reportLowered("mqtt.keep-alive-max", clientId, packet.keepAliveS(), keepAliveS());
         }
         int inFlightMax = Math.min(limits.inFlightMax(), packet.receiveMax());
         sessions.connect(
@@ -145,7 +145,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
             client.closed();
             return;
         }
-        mqttConnections.wills().settle(clientId, client.principal(), result.sessionPresent(), () -> storeWill(result));
+        connections.wills().settle(clientId, client.principal(), result.sessionPresent(), () -> storeWill(result));
     }
 
     private void storeWill(MqttSessions.ConnectResult result) {
@@ -153,7 +153,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         if (will == null) {
             accept(result.session(), result.sessionPresent());
         } else {
-            mqttConnections
+            connections
                     .wills()
                     .arm(will, result.session().expiryS(), () -> accept(result.session(), result.sessionPresent()));
         }
@@ -163,7 +163,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         if (client.isOpen()) {
             client.accept(connAck(sessionPresent));
             if (sessionPresent) {
-                mqttConnections.sys().update(client, session.systemSubscriptions());
+                connections.sys().update(client, session.systemSubscriptions());
             }
             session.pump();
             client.resume();
@@ -171,7 +171,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
     }
 
     private byte[] connAck(boolean sessionPresent) {
-        long expirySMax = mqttConnections.sessions().expirySMax();
+        long expirySMax = connections.sessions().expirySMax();
         return Packets.connAck(
                 client.options(),
                 sessionPresent,

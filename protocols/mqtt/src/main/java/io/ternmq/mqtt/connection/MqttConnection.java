@@ -36,11 +36,11 @@ final class MqttConnection implements SessionConnection {
     private static final long TIMEOUT_MS_PER_KEEP_ALIVE_S = 1_500;
 
     private final Channel channel;
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final HostAddress address;
     private final PacketReader reader;
     private final PacketWriter writer;
-    private final MqttMembership mqttMembership;
+    private final MqttMembership membership;
     private final long openedMs;
     private int ownBytes;
     private boolean isBorrowing;
@@ -58,23 +58,21 @@ final class MqttConnection implements SessionConnection {
     private boolean isThrottled;
     private int publishes;
     private long publishBytes;
-    private @Nullable MqttSession mqttSession;
+    private @Nullable MqttSession session;
     private @Nullable LastWill will;
     private @Nullable TopicAliases aliases;
 
-    MqttConnection(Channel channel, MqttConnections mqttConnections, PacketReader reader) {
+    MqttConnection(Channel channel, MqttConnections connections, PacketReader reader) {
         this.reader = reader;
         this.writer = new PacketWriter(
-                channel,
-                mqttConnections.sessions().memory(),
-                mqttConnections.sessions().cache());
+                channel, connections.sessions().memory(), connections.sessions().cache());
 
         this.channel = channel;
-        this.mqttConnections = mqttConnections;
+        this.connections = connections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
-        this.openedMs = mqttConnections.pubSub().nowMs();
+        this.openedMs = connections.pubSub().nowMs();
         this.lastPacketMs = openedMs;
-        this.mqttMembership = new MqttMembership(mqttConnections, this);
+        this.membership = new MqttMembership(connections, this);
     }
 
     // Identity
@@ -86,7 +84,7 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public Principal principal() {
-        return mqttConnections.pubSub().access().refresh(login);
+        return connections.pubSub().access().refresh(login);
     }
 
     HostAddress address() {
@@ -117,7 +115,7 @@ final class MqttConnection implements SessionConnection {
      */
     boolean charge(int clientIdChars, boolean withHeadroom) {
         releaseOwnBytes();
-        MemoryAccount memory = mqttConnections.pubSub().memory();
+        MemoryAccount memory = connections.pubSub().memory();
         boolean hasTls = channel.pipeline().get(SslHandler.class) != null;
         ownBytes = HEAP_BYTES
                 + Character.BYTES * clientIdChars
@@ -138,19 +136,19 @@ final class MqttConnection implements SessionConnection {
     }
 
     private void releaseOwnBytes() {
-        mqttConnections.pubSub().memory().release(ownUse(), ownBytes);
+        connections.pubSub().memory().release(ownUse(), ownBytes);
         ownBytes = 0;
     }
 
     TopicAliases aliases() {
         if (aliases == null) {
-            aliases = new TopicAliases(mqttConnections.pubSub().memory());
+            aliases = new TopicAliases(connections.pubSub().memory());
         }
         return aliases;
     }
 
     MqttMembership presence() {
-        return mqttMembership;
+        return membership;
     }
 
     boolean isV5() {
@@ -188,7 +186,7 @@ final class MqttConnection implements SessionConnection {
     /** Sends the successful CONNACK, which precedes every other packet. */
     void accept(byte[] connAck) {
         isAccepted = true;
-        mqttConnections.traffic().clientAccepted();
+        connections.traffic().clientAccepted();
         markActive();
         reply(connAck);
     }
@@ -208,14 +206,14 @@ final class MqttConnection implements SessionConnection {
 
     /** Attaches the new or resumed session. */
     void attach(MqttSession newSession) {
-        mqttSession = newSession;
-        mqttMembership.renew(newSession);
+        session = newSession;
+        membership.renew(newSession);
     }
 
     /** Returns null until CONNECT has completed. */
     @Nullable
     MqttSession session() {
-        return mqttSession;
+        return session;
     }
 
     /** Returns the verified client certificate from the TLS handshake, or null if there is none. */
@@ -235,13 +233,13 @@ final class MqttConnection implements SessionConnection {
     }
 
     void later(long delayMs, Runnable step) {
-        mqttConnections.pubSub().later(delayMs, step);
+        connections.pubSub().later(delayMs, step);
     }
 
     // Inbound
 
     void markActive() {
-        lastPacketMs = mqttConnections.pubSub().nowMs();
+        lastPacketMs = connections.pubSub().nowMs();
     }
 
     /**
@@ -252,7 +250,7 @@ final class MqttConnection implements SessionConnection {
     void suspend(long bytes) {
         isSuspended = true;
         heldBytes += bytes; // A rejected publish may suspend while a request is waiting.
-        mqttConnections.requestBytesChanged(bytes);
+        connections.requestBytesChanged(bytes);
     }
 
     void resume() {
@@ -263,7 +261,7 @@ final class MqttConnection implements SessionConnection {
     private void releaseSuspension() {
         long bytes = heldBytes;
         heldBytes = 0;
-        mqttConnections.requestBytesChanged(-bytes);
+        connections.requestBytesChanged(-bytes);
         isSuspended = false;
     }
 
@@ -271,17 +269,17 @@ final class MqttConnection implements SessionConnection {
     void publishStarted(long bytes) {
         publishes++;
         publishBytes += bytes;
-        mqttConnections.requestBytesChanged(bytes);
+        connections.requestBytesChanged(bytes);
         isThrottled |= publishes >= MqttConnectionLimits.PUBLISHES_MAX
                 || publishBytes >= MqttConnectionLimits.PUBLISH_BYTES_MAX
-                || mqttConnections.isFull();
+                || connections.isFull();
     }
 
     /** Called once the message is stored or rejected. */
     void publishCompleted(long bytes) {
         publishes--;
         publishBytes -= bytes;
-        mqttConnections.requestBytesChanged(-bytes);
+        connections.requestBytesChanged(-bytes);
         resumeIfUnthrottled();
     }
 
@@ -289,7 +287,7 @@ final class MqttConnection implements SessionConnection {
         if (isThrottled
                 && publishes <= MqttConnectionLimits.PUBLISHES_MAX / 2
                 && publishBytes <= MqttConnectionLimits.PUBLISH_BYTES_MAX / 2
-                && !mqttConnections.isFull()) {
+                && !connections.isFull()) {
             isThrottled = false;
             reader.resume();
         }
@@ -314,14 +312,14 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public boolean publish(
-            MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
+            MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
         long secondsLeft = message.secondsLeft(nowMs);
         // Expiry applies only until delivery has begun. Other protocols may use a topic named $SYS, but their messages
         // must not pass as the server's.
         if ((secondsLeft == 0 && !isDuplicate) || SysTopics.covers(message.topic())) {
             return false;
         }
-        PublishEncoder packet = PublishEncoder.of(isV5(), mqttDelivery, message, packetId, isDuplicate, secondsLeft);
+        PublishEncoder packet = PublishEncoder.of(isV5(), delivery, message, packetId, isDuplicate, secondsLeft);
         boolean fits = prepare(packet, message.payload().length);
         if (fits) {
             writer.publish(packet, message, nowMs);
@@ -340,17 +338,17 @@ final class MqttConnection implements SessionConnection {
     /** Applies a topic alias, and returns whether the packet is within the client's Maximum Packet Size. */
     private boolean prepare(PublishEncoder packet, int payloadBytes) {
         int aliasesMax =
-                Math.min(options.topicAliasesMax(), mqttConnections.limits().outboundAliasesMax());
+                Math.min(options.topicAliasesMax(), connections.limits().outboundAliasesMax());
         if (aliasesMax > 0) {
             aliases().assign(packet, aliasesMax, options.packetBytesMax());
         }
         int packetBytes = packet.packetBytes();
         if (packetBytes > options.packetBytesMax()) {
-            mqttConnections.traffic().publishesDropped++;
-            mqttConnections.warn("too large", "Skipped a message for " + describe(), tooLarge(packetBytes));
+            connections.traffic().publishesDropped++;
+            connections.warn("too large", "Skipped a message for " + describe(), tooLarge(packetBytes));
             return false;
         }
-        mqttConnections.traffic().publishSent(packetBytes, payloadBytes);
+        connections.traffic().publishSent(packetBytes, payloadBytes);
         return true;
     }
 
@@ -379,7 +377,7 @@ final class MqttConnection implements SessionConnection {
     }
 
     private void write(byte[] packet) {
-        mqttConnections.traffic().packetSent(packet.length);
+        connections.traffic().packetSent(packet.length);
         writer.write(packet);
     }
 
@@ -396,17 +394,17 @@ final class MqttConnection implements SessionConnection {
         if (channel.isWritable()) {
             unreadSinceMs = Long.MAX_VALUE;
             writer.resume();
-            if (mqttSession == null) {
+            if (session == null) {
                 writer.flush();
             } else {
-                mqttSession.pump();
+                session.pump();
             }
             if (reader.isPaused()) {
-                later(0, reader::resume);
-            } // Deferred, to avoid running inside a flush.
+                later(0, reader::resume); // Deferred, to avoid running inside a flush.
+            }
 
         } else {
-            unreadSinceMs = mqttConnections.pubSub().nowMs();
+            unreadSinceMs = connections.pubSub().nowMs();
         }
     }
 
@@ -414,14 +412,15 @@ final class MqttConnection implements SessionConnection {
 
     /** Closes the connection if the client has timed out or stopped reading. */
     void sweep(boolean renewsMembership, boolean requestsWait) {
-        long nowMs = mqttConnections.pubSub().nowMs();
+        long nowMs = connections.pubSub().nowMs();
         if (isEnded) {
             return;
         }
         if (reader.isPaused() && channel.isWritable()) {
+            // The server cannot see the client's pings now, so the keep-alive timeout must not run.
             lastPacketMs = nowMs;
-        } // The server has paused reading and cannot see the client's pings, so the keep-alive timeout must not run.
-        MqttConnectionLimits limits = mqttConnections.limits();
+        }
+        MqttConnectionLimits limits = connections.limits();
         if (!isAccepted && nowMs - openedMs > limits.connectMs()) {
             timedOut("mqtt.connect-timeout", "CONNECT: incomplete", limits.connectMs());
         } else if (keepAliveS > 0 && nowMs - lastPacketMs > keepAliveS * TIMEOUT_MS_PER_KEEP_ALIVE_S) {
@@ -431,23 +430,22 @@ final class MqttConnection implements SessionConnection {
                     "packets: none (expected: one every " + keepAliveS + " s" + see + ")");
         } else if (nowMs - unreadSinceMs > limits.stalledMs()) {
             timedOut("connection.stall-timeout", "data: unread", limits.stalledMs());
-        } else if (mqttSession != null && !principal().isAuthenticated()) {
-            end(
-                    ReasonCode.NOT_AUTHORIZED,
-                    "not authenticated"); // Authentication has since been enabled, or the user was deleted.
+        } else if (session != null && !principal().isAuthenticated()) {
+            // Authentication has since been enabled, or the user was deleted.
+            end(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
-            end(ReasonCode.QUOTA_EXCEEDED, mqttConnections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES));
+            end(ReasonCode.QUOTA_EXCEEDED, connections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES));
         } else {
-            if (renewsMembership && mqttSession != null) {
-                mqttSession.renewMemberships();
-                mqttMembership.renew(mqttSession);
+            if (renewsMembership && session != null) {
+                session.renewMemberships();
+                membership.renew(session);
             }
             reader.sweep(nowMs, requestsWait);
         }
     }
 
     private void timedOut(String setting, String problem, long timeoutMs) {
-        mqttConnections.warn(
+        connections.warn(
                 setting, "Closed " + describe(), problem + " after " + timeoutMs + " ms (see " + setting + ")");
         close();
     }
@@ -458,21 +456,21 @@ final class MqttConnection implements SessionConnection {
      * above its share after that.
      */
     private boolean isLagging(long beforeMs) {
-        DeliveryMemory deliveries = mqttConnections.sessions().memory();
+        DeliveryMemory deliveries = connections.sessions().memory();
         long unreadBytes = writer.heldBytes();
-        long shareBytes = deliveries.fairShareBytes(mqttConnections.count());
-        if (mqttSession == null || !deliveries.isTight() || unreadBytes + mqttSession.deliveryBytes() <= shareBytes) {
+        long shareBytes = deliveries.fairShareBytes(connections.count());
+        if (session == null || !deliveries.isTight() || unreadBytes + session.deliveryBytes() <= shareBytes) {
             return false;
         }
-        long bytesBefore = mqttSession.deliveryBytes();
-        boolean isBehind = mqttSession.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
-        if (mqttSession.deliveryBytes() < bytesBefore) {
-            mqttConnections.warn(
+        long bytesBefore = session.deliveryBytes();
+        boolean isBehind = session.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
+        if (session.deliveryBytes() < bytesBefore) {
+            connections.warn(
                     "shed",
                     "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",
                     "memory.budget-size is used up");
         }
-        return isBehind && unreadBytes + mqttSession.deliveryBytes() > shareBytes;
+        return isBehind && unreadBytes + session.deliveryBytes() > shareBytes;
     }
 
     @Override
@@ -489,9 +487,9 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public void subscriptionsChanged() {
-        if (mqttSession != null) {
-            mqttConnections.sys().update(this, mqttSession.systemSubscriptions());
-            presence().renew(mqttSession);
+        if (session != null) {
+            connections.sys().update(this, session.systemSubscriptions());
+            presence().renew(session);
         }
     }
 
@@ -512,7 +510,7 @@ final class MqttConnection implements SessionConnection {
      */
     void end(RejectedException cause) {
         if (cause.errorCode() != ErrorCode.STOPPED) {
-            mqttConnections.warn("request", "Closed " + describe(), cause.detail());
+            connections.warn("request", "Closed " + describe(), cause.detail());
         }
         switch (cause.errorCode().kind()) {
             case BUSY, UNAVAILABLE -> close();
@@ -525,7 +523,7 @@ final class MqttConnection implements SessionConnection {
      * defines.
      */
     void reject(int reason, String text) {
-        mqttConnections.warn("closed " + reason, (isAccepted ? "Closed " : "Rejected ") + describe(), text);
+        connections.warn("closed " + reason, (isAccepted ? "Closed " : "Rejected ") + describe(), text);
         if (isAccepted) {
             end(reason, text);
         } else {
@@ -538,15 +536,15 @@ final class MqttConnection implements SessionConnection {
         if (will != null) {
             LastWill discarded = will;
             will = null;
-            mqttConnections.wills().discard(discarded);
+            connections.wills().discard(discarded);
         }
     }
 
     /** Releases the connection's resources and detaches it from its session. Idempotent. */
     void closed() {
         isEnded = true;
-        mqttConnections.closed(this);
-        mqttMembership.end();
+        connections.closed(this);
+        membership.end();
         writer.close();
         reader.release();
         releaseSuspension();
@@ -554,16 +552,16 @@ final class MqttConnection implements SessionConnection {
         if (aliases != null) {
             aliases.release();
         }
-        MqttSession ended = mqttSession;
-        mqttSession = null;
+        MqttSession ended = session;
+        session = null;
         LastWill lost = will;
         if (ended != null && lost != null && isAccepted) {
             will = null;
-            mqttConnections.wills().trigger(lost, ended.expiryS());
+            connections.wills().trigger(lost, ended.expiryS());
         }
         discardWill();
         if (ended != null) {
-            mqttConnections.sessions().disconnected(ended, this);
+            connections.sessions().disconnected(ended, this);
         }
     }
 

@@ -34,7 +34,7 @@ public final class MqttConnections {
     private static final int SURPLUS_SOCKETS_MAX = 1_024;
 
     private final PubSub pubSub;
-    private final MqttSessions mqttSessions;
+    private final MqttSessions sessions;
     private final PublishService publishService;
     private final SubscriptionService subscriptionService;
     private final MemoryAccount memory;
@@ -52,13 +52,13 @@ public final class MqttConnections {
     private boolean isFull;
     private int sweeps;
 
-    public MqttConnections(PubSub pubSub, MqttConnectionLimits limits, MqttSessions mqttSessions) {
+    public MqttConnections(PubSub pubSub, MqttConnectionLimits limits, MqttSessions sessions) {
 
         this.pubSub = pubSub;
         this.limits = limits;
-        this.mqttSessions = mqttSessions;
-        this.publishService = new PublishService(pubSub, mqttSessions);
-        this.subscriptionService = new SubscriptionService(mqttSessions);
+        this.sessions = sessions;
+        this.publishService = new PublishService(pubSub, sessions);
+        this.subscriptionService = new SubscriptionService(sessions);
         this.memory = pubSub.memory();
         this.requests = memory.newCharge(MemoryUse.REQUESTS);
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
@@ -81,7 +81,7 @@ public final class MqttConnections {
     }
 
     public MqttSessions sessions() {
-        return mqttSessions;
+        return sessions;
     }
 
     PublishService publishing() {
@@ -175,7 +175,7 @@ public final class MqttConnections {
         // A connection may use the headroom beyond the memory budget, so that it stays open long enough to get a
         // CONNACK that reports the exhausted budget.
         if (!connection.charge(0, true)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
         }
         return open.add(connection);
@@ -234,7 +234,7 @@ public final class MqttConnections {
             connection.sweep(renewsMembership, requestsWait);
         }
         requestsWait = false;
-        mqttSessions.sweep();
+        sessions.sweep();
         wills.sweep();
         publishService.sweep();
         sys.sweep();
@@ -245,7 +245,7 @@ public final class MqttConnections {
         wills.close();
         List.copyOf(open).forEach(MqttConnection::close);
         sys.close();
-        mqttSessions.close();
+        sessions.close();
         pubSub.close();
     }
 

@@ -10,41 +10,41 @@ import io.ternmq.protocol.access.Principal;
  * It is listed as a producer if it has published or has no subscription.
  */
 final class MqttMembership {
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final MqttConnection client;
     private final Presence presence;
     private final Presence.ProducerListing producer;
     private boolean hasPublished;
     private boolean isListedAsConsumer;
 
-    MqttMembership(MqttConnections mqttConnections, MqttConnection client) {
-        this.mqttConnections = mqttConnections;
+    MqttMembership(MqttConnections connections, MqttConnection client) {
+        this.connections = connections;
         this.client = client;
-        this.presence = mqttConnections.pubSub().presence();
+        this.presence = connections.pubSub().presence();
         this.producer = presence.newProducer(client.address(), client::close);
     }
 
-    void published(MqttSession mqttSession) {
+    void published(MqttSession session) {
         if (!hasPublished) {
             hasPublished = true;
-            renew(mqttSession);
+            renew(session);
         }
     }
 
     /** Call when subscriptions change, and more often than the membership timeout. */
-    void renew(MqttSession mqttSession) {
+    void renew(MqttSession session) {
         Principal user = client.principal();
         if (!user.isAuthenticated() || !client.isOpen()) {
             return;
         }
-        if (hasPublished || !mqttSession.hasSubscription()) {
+        if (hasPublished || !session.hasSubscription()) {
             producer.renew(client.id(), client.isV5() ? 5 : 3, user);
         } else {
             producer.remove();
         }
-        if (!mqttSession.hasPlainSubscription()) {
+        if (!session.hasPlainSubscription()) {
             leaveConsumers();
-        } else if (isListedAsConsumer || mqttConnections.listSubscriber()) {
+        } else if (isListedAsConsumer || connections.listSubscriber()) {
             isListedAsConsumer = true;
             presence.renewConsumer(LogTailers.GROUP, client.id(), client.remoteAddress());
         }
@@ -58,7 +58,7 @@ final class MqttMembership {
     private void leaveConsumers() {
         if (isListedAsConsumer) {
             isListedAsConsumer = false;
-            mqttConnections.unlistSubscriber();
+            connections.unlistSubscriber();
             presence.removeConsumer(LogTailers.GROUP, client.id());
         }
     }

@@ -106,7 +106,7 @@ final class PacketDecoder {
     ClientPacket decode(ByteBuf frame) {
         PacketInput in = new PacketInput(frame);
         int first = in.oneByte("packet type");
-        int unused = in.variableInteger("remaining length", options.isV5());
+        in.variableInteger("remaining length", options.isV5());
         PacketType type = PacketType.of(first);
         checkFlags(type, first);
         if (hasSeenConnect == (type == PacketType.CONNECT)) {
@@ -249,7 +249,7 @@ final class PacketDecoder {
     private int replyReason(PacketType type, PacketInput in) {
         int reason = reason(type, in);
         if (in.hasMore()) {
-            PacketProperties unused = properties(in, OF_REPLY);
+            properties(in, OF_REPLY);
         }
         return reason;
     }
@@ -299,7 +299,7 @@ final class PacketDecoder {
 
     private ClientPacket unsubscribe(PacketInput in) {
         int packetId = packetId(in);
-        PacketProperties unused = properties(in, OF_UNSUBSCRIBE);
+        properties(in, OF_UNSUBSCRIBE);
         List<String> filters = new ArrayList<>();
         requireFilter(in);
         while (in.hasMore()) {

@@ -5,15 +5,15 @@ import java.util.Objects;
 
 /** Dispatches the decoded packets of one connection, one at a time. Event loop only. */
 final class PacketHandler {
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final MqttConnection client;
     private final PublishHandler publishes;
     private boolean hasSessionExpiry;
 
-    PacketHandler(MqttConnections mqttConnections, MqttConnection client) {
-        this.mqttConnections = mqttConnections;
+    PacketHandler(MqttConnections connections, MqttConnection client) {
+        this.connections = connections;
         this.client = client;
-        this.publishes = new PublishHandler(mqttConnections, client);
+        this.publishes = new PublishHandler(connections, client);
     }
 
     /**
@@ -30,7 +30,7 @@ final class PacketHandler {
         if (packet instanceof ClientPacket.Connect connect) {
             hasSessionExpiry = connect.expiryS() > 0;
             client.suspend(heapBytes);
-            new ConnectHandler(mqttConnections, client, connect).connect();
+            new ConnectHandler(connections, client, connect).connect();
             return;
         }
         MqttSession session = Objects.requireNonNull(client.session(), "packets wait for the CONNACK");
@@ -40,10 +40,10 @@ final class PacketHandler {
             replied(session, reply);
         } else if (packet instanceof ClientPacket.Subscribe subscribe) {
             client.suspend(heapBytes);
-            new SubscribeHandler(mqttConnections, client).subscribe(session, subscribe);
+            new SubscribeHandler(connections, client).subscribe(session, subscribe);
         } else if (packet instanceof ClientPacket.Unsubscribe unsubscribe) {
             client.suspend(heapBytes);
-            new SubscribeHandler(mqttConnections, client).unsubscribe(session, unsubscribe);
+            new SubscribeHandler(connections, client).unsubscribe(session, unsubscribe);
         } else if (packet instanceof ClientPacket.Disconnect disconnect) {
             disconnect(session, disconnect);
         } else {
@@ -82,7 +82,7 @@ final class PacketHandler {
                     "session expiry: " + packet.expiryS() + " (expected: 0, as in the CONNECT)");
         }
         if (packet.expiryS() != ClientPacket.ABSENT) {
-            mqttConnections.sessions().expireAfter(session, packet.expiryS());
+            connections.sessions().expireAfter(session, packet.expiryS());
         }
         if (packet.reason() == ReasonCode.SUCCESS) {
             client.discardWill();

@@ -37,7 +37,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
 
     private static final long RETRY_MS = 50;
 
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final Channel channel;
     private final MqttConnection client;
     private final PacketHandler handler;
@@ -53,23 +53,23 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     private boolean isReading;
     private boolean isInputClosed;
 
-    private PacketReader(MqttConnections mqttConnections, Channel channel) {
-        this.mqttConnections = mqttConnections;
+    private PacketReader(MqttConnections connections, Channel channel) {
+        this.connections = connections;
         this.channel = channel;
-        this.client = new MqttConnection(channel, mqttConnections, this);
-        this.handler = new PacketHandler(mqttConnections, client);
-        this.memory = mqttConnections.pubSub().memory();
+        this.client = new MqttConnection(channel, connections, this);
+        this.handler = new PacketHandler(connections, client);
+        this.memory = connections.pubSub().memory();
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
     /** Appends the MQTT handler to a new connection's pipeline. */
-    public static void addTo(Channel channel, MqttConnections mqttConnections) {
-        channel.pipeline().addLast(new PacketReader(mqttConnections, channel));
+    public static void addTo(Channel channel, MqttConnections connections) {
+        channel.pipeline().addLast(new PacketReader(connections, channel));
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        if (!mqttConnections.opened(client)) {
+        if (!connections.opened(client)) {
             client.close();
         }
     }
@@ -80,7 +80,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(message);
             return;
         }
-        readMs = mqttConnections.pubSub().nowMs();
+        readMs = connections.pubSub().nowMs();
         buffer = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, (ByteBuf) message);
         resume();
     }
@@ -180,7 +180,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             admittedBytes = 0;
-            mqttConnections.traffic().packetReceived(header.packetBytes());
+            connections.traffic().packetReceived(header.packetBytes());
             ClientPacket packet = decoder.decode(buffer.readSlice(header.packetBytes()));
             client.setOptions(decoder.options());
             if (isFirst) {
@@ -193,7 +193,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     }
 
     private void checkLimits(PacketSizeEstimate header) {
-        MqttConnectionLimits limits = mqttConnections.limits();
+        MqttConnectionLimits limits = connections.limits();
         if (header.packetBytes() == PacketSizeEstimate.MALFORMED) {
             throw PacketRejection.malformed("remaining length: more than 4 bytes");
         }
@@ -219,18 +219,18 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
         // A complete packet is admitted even without free memory if few requests are in flight. The buffers of paused
         // connections also count against the budget, so waiting only for free memory could deadlock.
-        boolean fits = isComplete && mqttConnections.hasFewRequests(bytes);
+        boolean fits = isComplete && connections.hasFewRequests(bytes);
         if (fits || memory.hasCapacity(MemoryUse.REQUESTS, bytes - charge.bytes())) {
             if (!isComplete) {
-                admittedMs = mqttConnections.pubSub().nowMs();
+                admittedMs = connections.pubSub().nowMs();
                 readMs = admittedMs;
             }
             admittedBytes = bytes;
             waitingSinceMs = Long.MAX_VALUE;
             return true;
         }
-        waitingSinceMs = Math.min(waitingSinceMs, mqttConnections.pubSub().nowMs());
-        mqttConnections.requestWaits();
+        waitingSinceMs = Math.min(waitingSinceMs, connections.pubSub().nowMs());
+        connections.requestWaits();
         if (!isRetryScheduled) {
             isRetryScheduled = true;
             client.later(RETRY_MS, () -> {
@@ -266,7 +266,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
      * has stopped arriving while other connections wait for memory. Call once per second.
      */
     void sweep(long nowMs, boolean othersWait) {
-        long stalledMs = mqttConnections.limits().stalledMs();
+        long stalledMs = connections.limits().stalledMs();
         boolean isHolding = othersWait && charge.bytes() > FREE_BUFFER_BYTES && !isPaused();
         boolean isStalled =
                 nowMs - readMs > DeliveryMemory.LAG_MS_MAX || (admittedBytes > 0 && nowMs - admittedMs > stalledMs);
@@ -295,7 +295,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-            mqttConnections.warn(
+            connections.warn(
                     "TLS", "Closed connection from " + client.remoteAddress(), String.valueOf(handshake.getMessage()));
         } else if (cause instanceof IOException) {
             LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());

@@ -101,7 +101,7 @@ final class PublishEncoder {
         out.writeByte(PacketType.PUBLISH.firstByte() | flags);
         writeVariable(out, remainingBytes());
         out.writeShort(topicBytes);
-        int unused = ByteBufUtil.reserveAndWriteUtf8(out, topic, topicBytes);
+        ByteBufUtil.reserveAndWriteUtf8(out, topic, topicBytes);
         if (packetId != 0) {
             out.writeShort(packetId);
         }

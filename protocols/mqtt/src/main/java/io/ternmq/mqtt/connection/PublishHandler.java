@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PublishHandler {
     private static final int EXACTLY_ONCE = 2;
 
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final MqttConnection client;
 
     /**
@@ -40,8 +40,8 @@ final class PublishHandler {
 
     private @Nullable OpenBatch batch;
 
-    PublishHandler(MqttConnections mqttConnections, MqttConnection client) {
-        this.mqttConnections = mqttConnections;
+    PublishHandler(MqttConnections connections, MqttConnection client) {
+        this.connections = connections;
         this.client = client;
     }
 
@@ -54,7 +54,7 @@ final class PublishHandler {
     void publish(MqttSession session, ClientPacket.Publish packet, long heapBytes) {
         PublishContent sent = packet.content();
         if (packet.alias() != ClientPacket.ABSENT) {
-            int aliasesMax = mqttConnections.limits().topicAliasesMax();
+            int aliasesMax = connections.limits().topicAliasesMax();
             sent = sent.to(client.aliases().resolve(packet.alias(), sent.topic(), aliasesMax), 0);
         }
         countTowardReceiveMaximum(sent.qos(), packet.packetId());
@@ -62,7 +62,7 @@ final class PublishHandler {
         if (client.isStopped()) {
             return;
         }
-        mqttConnections.traffic().publishReceived(sent.payload().length);
+        connections.traffic().publishReceived(sent.payload().length);
         client.presence().published(session);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = new Acknowledgement(sent.qos(), packet.packetId(), heapBytes);
@@ -77,13 +77,13 @@ final class PublishHandler {
             return;
         }
         if (SysTopics.isBridgeState(client.id(), sent)) {
-            mqttConnections.sys().setBridgeState(sent);
+            connections.sys().setBridgeState(sent);
             acknowledgement.onSuccess(true);
             return;
         }
         PublishContent content;
         try {
-            content = PublishTopics.resolve(sent, client.id(), mqttConnections);
+            content = PublishTopics.resolve(sent, client.id(), connections);
         } catch (PacketRejection rejection) {
             acknowledgement.reject(rejection.reason(), rejection.detail());
             return;
@@ -104,7 +104,7 @@ final class PublishHandler {
         if ((flush() && client.isStopped()) || !repeats) {
             return null;
         }
-        PublicationBatch opened = mqttConnections.publishing().newBatch(sender(session), content);
+        PublicationBatch opened = connections.publishing().newBatch(sender(session), content);
         if (opened != null && opened.tryAdd(content.payload())) {
             previous = content;
             batch = new OpenBatch(opened, new ArrayList<>());
@@ -154,7 +154,7 @@ final class PublishHandler {
         } else if (qos == EXACTLY_ONCE && client.isV5()) {
             openIds = with(openIds, packetId);
         }
-        int receiveMax = mqttConnections.limits().receiveMax();
+        int receiveMax = connections.limits().receiveMax();
         if (client.isV5() && openQos1Count + openIds.size() > receiveMax) {
             throw new PacketRejection(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
@@ -166,7 +166,7 @@ final class PublishHandler {
     private void store(MqttSession session, PublishContent content, Acknowledgement acknowledgement) {
         // If this message creates its topic, packet processing is suspended until the message is stored, so that later
         // messages cannot overtake it.
-        acknowledgement.suspends = mqttConnections.publishing().mayCreateTopic(content.topic());
+        acknowledgement.suspends = connections.publishing().mayCreateTopic(content.topic());
         if (acknowledgement.suspends) {
             client.suspend(0);
         }
@@ -174,7 +174,7 @@ final class PublishHandler {
         if (exactlyOnceId != 0) {
             storingIds = with(storingIds, exactlyOnceId);
         }
-        mqttConnections.publishing().publish(sender(session), content, exactlyOnceId, acknowledgement);
+        connections.publishing().publish(sender(session), content, exactlyOnceId, acknowledgement);
     }
 
     /** The response to one PUBLISH. It is sent once the responses to all earlier ones have been sent. */
@@ -218,7 +218,7 @@ final class PublishHandler {
 
         /** With QoS 0 a rejection is only logged. */
         void reject(int rejectionReason, String detail) {
-            mqttConnections.warn(
+            connections.warn(
                     "refused " + rejectionReason,
                     "Rejected a message from the MQTT client '" + client.id() + "'",
                     detail);
@@ -274,7 +274,7 @@ final class PublishHandler {
             return;
         }
         storingIds = with(storingIds, packetId);
-        mqttConnections.publishing().release(session, packetId, new Callback<>() {
+        connections.publishing().release(session, packetId, new Callback<>() {
             @Override
             public void onSuccess(Boolean isKnown) {
                 storingIds = without(storingIds, packetId);

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles SUBSCRIBE and UNSUBSCRIBE. */
 final class SubscribeHandler {
-    private final MqttConnections mqttConnections;
+    private final MqttConnections connections;
     private final MqttConnection client;
 
-    SubscribeHandler(MqttConnections mqttConnections, MqttConnection client) {
-        this.mqttConnections = mqttConnections;
+    SubscribeHandler(MqttConnections connections, MqttConnection client) {
+        this.connections = connections;
         this.client = client;
     }
 
     private record FilterError(int code, String text) {}
 
-    void subscribe(MqttSession mqttSession, ClientPacket.Subscribe packet) {
+    void subscribe(MqttSession session, ClientPacket.Subscribe packet) {
         List<Integer> codes = new ArrayList<>();
         List<SubscriptionRequest> accepted = new ArrayList<>();
         String[] text = {""};
@@ -39,8 +39,8 @@ final class SubscribeHandler {
                 text[0] = error.text;
             }
         }
-        List<String> sysRetained = sysFiltersForRetained(mqttSession, accepted);
-        mqttConnections.subscribing().subscribe(mqttSession, accepted, new Callback<>() {
+        List<String> sysRetained = sysFiltersForRetained(session, accepted);
+        connections.subscribing().subscribe(session, accepted, new Callback<>() {
             @Override
             public void onSuccess(List<String> rejections) {
                 int next = 0;
@@ -52,17 +52,17 @@ final class SubscribeHandler {
                     }
                 }
                 if (!text[0].isEmpty()) {
-                    mqttConnections.warn(
+                    connections.warn(
                             "filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", text[0]);
                 }
-                client.presence().renew(mqttSession);
+                client.presence().renew(session);
                 client.reply(
                         Packets.filterResults(client.options(), PacketType.SUBACK, packet.packetId(), codes, text[0]));
                 if (accepted.stream().anyMatch(each -> SysTopics.covers(each.filter()))) {
-                    mqttConnections.sys().update(client, mqttSession.systemSubscriptions());
-                    mqttConnections.sys().sendRetained(client, sysRetained);
+                    connections.sys().update(client, session.systemSubscriptions());
+                    connections.sys().sendRetained(client, sysRetained);
                 }
-                mqttSession.pump();
+                session.pump();
                 client.resume();
             }
 
@@ -90,7 +90,7 @@ final class SubscribeHandler {
     }
 
     /** Returns the requested {@code $SYS} filters that get the current values. Call before subscribing. */
-    private static List<String> sysFiltersForRetained(MqttSession mqttSession, List<SubscriptionRequest> requests) {
+    private static List<String> sysFiltersForRetained(MqttSession session, List<SubscriptionRequest> requests) {
         List<SubscriptionRequest> requested = requests.stream()
                 .filter(each -> SysTopics.covers(each.filter()))
                 .toList();
@@ -98,7 +98,7 @@ final class SubscribeHandler {
             return List.of();
         }
         Set<String> known = new HashSet<>();
-        mqttSession.systemSubscriptions().forEach(each -> known.add(each.filter()));
+        session.systemSubscriptions().forEach(each -> known.add(each.filter()));
         return requested.stream()
                 .filter(each -> switch (each.retainHandling()) {
                     case ALWAYS -> true;
@@ -112,73 +112,85 @@ final class SubscribeHandler {
     /** Returns why the filter is rejected, or null if it is allowed. */
     private @Nullable FilterError validateFilter(String text) {
         boolean isShared = text.startsWith(SharedFilter.PREFIX);
-        String problem = mqttConnections.limits().levelsProblem("filter", text, isShared ? 2 : 0);
+        String problem = connections.limits().levelsProblem("filter", text, isShared ? 2 : 0);
         if (problem == null) {
             problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
-        }
-        if (problem == null && isShared) {
-            problem = SharedFilter.of(text).problem(mqttConnections.pubSub().mapping());
-            if (problem != null) { // MQTT 3 has no reason strings
-                mqttConnections.warn(
-                        "shared filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", problem);
-            }
         }
         if (problem != null) {
             return new FilterError(ReasonCode.FILTER_INVALID, problem);
         }
-        Principal principal = client.principal();
-        if (SysTopics.covers(text)) {
-            return principal.mayRead() || principal.mayReceiveSome(text, client.id())
-                    ? null
-                    : new FilterError(
-                            ReasonCode.NOT_AUTHORIZED,
-                            "the user may not receive '" + text + "' (expected: the role reader, or a grant on it)");
-        }
-        if (isShared ? SysTopics.covers(SharedFilter.of(text).filter().toString()) : text.startsWith("$")) {
-            return new FilterError(
-                    ReasonCode.FILTER_INVALID,
-                    "filter: '" + text + "' (expected: no first level with $, other than an unshared $SYS)");
-        }
-        if (isShared && !principal.mayReceive(SharedFilter.of(text).group())) {
-            return new FilterError(
-                    ReasonCode.NOT_AUTHORIZED,
-                    "the user may not be a member of the group '"
-                            + SharedFilter.of(text).group() + "'");
-        }
-        String topic = (isShared ? SharedFilter.of(text).filter() : TopicFilter.of(text)).brokerTopic();
-        if (topic == null && isShared) {
-            return principal.mayReceivePublished(
-                            "", SharedFilter.of(text).filter().toString(), client.id())
-                    ? null
-                    : new FilterError(ReasonCode.NOT_AUTHORIZED, "the user may not receive all of '" + text + "'");
-        }
-        if (topic == null) {
-            return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
-        }
-        // A member of a shared subscription takes messages away from the others, so it needs permission for all of
-        // them.
-        boolean isPermitted = isShared
-                ? principal.mayReceivePublished(
-                        topic, SharedFilter.of(text).filter().toString(), client.id())
-                : principal.mayReceiveWithoutGroup(topic) || principal.mayReceiveSome(text, client.id());
-        if (!MqttRecords.isForApplications(topic) || !isPermitted) {
-            return new FilterError(
-                    ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
-        }
-        return null;
+        return isShared ? validateShared(text) : validatePlain(text);
     }
 
-    void unsubscribe(MqttSession mqttSession, ClientPacket.Unsubscribe packet) {
-        mqttConnections.subscribing().unsubscribe(mqttSession, packet.filters(), new Callback<>() {
+    private @Nullable FilterError validatePlain(String text) {
+        Principal user = client.principal();
+        if (SysTopics.covers(text)) {
+            return require(
+                    user.mayRead() || user.mayReceiveSome(text, client.id()),
+                    "the user may not receive '" + text + "' (expected: the role reader, or a grant on it)");
+        }
+        if (text.startsWith("$")) {
+            return reserved(text);
+        }
+        String topic = TopicFilter.of(text).brokerTopic();
+        return topic == null
+                ? require(user.isAuthenticated(), "not authenticated")
+                : requireTopic(user.mayReceiveWithoutGroup(topic) || user.mayReceiveSome(text, client.id()), topic);
+    }
+
+    private @Nullable FilterError validateShared(String text) {
+        SharedFilter shared = SharedFilter.of(text);
+        String filter = shared.filter().toString();
+        String problem = shared.problem(connections.pubSub().mapping());
+        if (problem != null) { // MQTT 3 has no reason strings
+            connections.warn(
+                    "shared filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", problem);
+            return new FilterError(ReasonCode.FILTER_INVALID, problem);
+        }
+        if (SysTopics.covers(filter)) {
+            return reserved(text);
+        }
+        Principal user = client.principal();
+        if (!user.mayReceive(shared.group())) {
+            return new FilterError(
+                    ReasonCode.NOT_AUTHORIZED, "the user may not be a member of the group '" + shared.group() + "'");
+        }
+        // A member takes messages away from the others, so it needs permission for all of them.
+        String topic = shared.filter().brokerTopic();
+        return topic == null
+                ? require(
+                        user.mayReceivePublished("", filter, client.id()),
+                        "the user may not receive all of '" + text + "'")
+                : requireTopic(user.mayReceivePublished(topic, filter, client.id()), topic);
+    }
+
+    private static FilterError reserved(String text) {
+        return new FilterError(
+                ReasonCode.FILTER_INVALID,
+                "filter: '" + text + "' (expected: no first level with $, other than an unshared $SYS)");
+    }
+
+    private static @Nullable FilterError requireTopic(boolean isPermitted, String topic) {
+        return require(
+                isPermitted && MqttRecords.isForApplications(topic),
+                "the user may not receive from the topic '" + topic + "'");
+    }
+
+    private static @Nullable FilterError require(boolean isPermitted, String denial) {
+        return isPermitted ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, denial);
+    }
+
+    void unsubscribe(MqttSession session, ClientPacket.Unsubscribe packet) {
+        connections.subscribing().unsubscribe(session, packet.filters(), new Callback<>() {
             @Override
             public void onSuccess(List<Boolean> existed) {
                 List<Integer> codes = existed.stream()
                         .map(each -> each ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION)
                         .toList();
                 if (packet.filters().stream().anyMatch(SysTopics::covers)) {
-                    mqttConnections.sys().update(client, mqttSession.systemSubscriptions());
+                    connections.sys().update(client, session.systemSubscriptions());
                 }
-                client.presence().renew(mqttSession);
+                client.presence().renew(session);
                 client.reply(
                         Packets.filterResults(client.options(), PacketType.UNSUBACK, packet.packetId(), codes, ""));
                 client.resume();

@@ -115,7 +115,7 @@ final class Wills {
         LastWill will = new LastWill(clientId, login.identity(), address, requested, newCharge());
         will.login = login;
         if (!SysTopics.isBridgeState(clientId, will.content)) {
-            PublishContent unused = authorize(will, user(will));
+            authorize(will, user(will));
         }
         long bytes = storedBytes(clientId, will.text());
         LastWill replaced = byClientId.get(clientId);

@@ -40,7 +40,7 @@ public final class MqttSession {
             SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
         this.context = context;
         this.clientId = clientId;
-        this.owner = owner.intern(); // The owner is interned because a fleet of devices often shares one user.
+        this.owner = owner.intern(); // A fleet of devices often shares one user.
         this.expiryS = expiryS;
         this.queue = sessionQueue;
     }
@@ -111,9 +111,9 @@ public final class MqttSession {
                 && (pendingPublishes == null || pendingPublishes.isEmpty());
     }
 
-    void connected(SessionConnection sessionConnection, long newExpiryS, int inFlightMax) {
+    void connected(SessionConnection connection, long newExpiryS, int inFlightMax) {
         closeOutbox();
-        Outbox opened = new Outbox(context, sessionConnection, inFlightMax, queue);
+        Outbox opened = new Outbox(context, connection, inFlightMax, queue);
         outbox = opened;
         expiryS = newExpiryS;
         if (queue != null) {
@@ -219,11 +219,11 @@ public final class MqttSession {
     void joinShared(Subscriber subscriber) {
         leaveShared(subscriber.options().filter());
         if (subscriber.isShared() && outbox != null) {
-            SharedSubscriptionMember sharedSubscriptionMember =
+            SharedSubscriptionMember member =
                     new SharedSubscriptionMember(context, this, outbox.peer(), subscriber.options());
             sharedMembers = sharedMembers.isEmpty() ? new HashMap<>() : sharedMembers;
-            sharedMembers.put(subscriber.options().filter(), sharedSubscriptionMember);
-            sharedSubscriptionMember.begin();
+            sharedMembers.put(subscriber.options().filter(), member);
+            member.begin();
         }
     }
 
@@ -285,13 +285,13 @@ public final class MqttSession {
     }
 
     /** Queues an in-memory delivery, bypassing the session's queue. */
-    void deliver(MqttDelivery mqttDelivery, long nowMs) {
+    void deliver(MqttDelivery delivery, long nowMs) {
         Outbox to = outbox;
         if (to == null) {
-            mqttDelivery.settle(false);
-        } else if (!to.add(mqttDelivery, nowMs)) {
-            boolean isDropped = mqttDelivery.qos() == 0;
-            mqttDelivery.settle(isDropped);
+            delivery.settle(false);
+        } else if (!to.add(delivery, nowMs)) {
+            boolean isDropped = delivery.qos() == 0;
+            delivery.settle(isDropped);
             if (!isDropped) {
                 to.peer().end(SessionConnection.CloseReason.TOO_SLOW);
             }
@@ -299,9 +299,9 @@ public final class MqttSession {
     }
 
     /** Called once a delivery has been appended to the session's queue. */
-    void stored(MqttDelivery mqttDelivery) {
+    void stored(MqttDelivery delivery) {
         if (queue != null) {
-            queue.stored(mqttDelivery);
+            queue.stored(delivery);
         }
     }
 

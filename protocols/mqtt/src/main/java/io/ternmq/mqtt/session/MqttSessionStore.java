@@ -123,19 +123,19 @@ final class MqttSessionStore {
     }
 
     /** @param addedCount the number of subscriptions at the end that are not stored yet */
-    void putSession(AtomicBatch atomicBatch, String clientId, Row row, int addedCount) {
+    void putSession(AtomicBatch batch, String clientId, Row row, int addedCount) {
         int count = row.subscriptions.size();
         int storedCount = Math.max(0, count - addedCount);
         if (storedCount < FIRST_PART_COUNT) {
-            atomicBatch.putForClient(SESSION + clientId, text(row));
+            batch.putForClient(SESSION + clientId, text(row));
         }
         int part = 0;
         for (int from = FIRST_PART_COUNT; from < count; from += PART_COUNT, part++) {
             if (from + PART_COUNT > storedCount) {
-                atomicBatch.putForClient(moreKey(part, clientId), lines(row.subscriptions, from, from + PART_COUNT));
+                batch.putForClient(moreKey(part, clientId), lines(row.subscriptions, from, from + PART_COUNT));
             }
         }
-        removeParts(atomicBatch, clientId, part);
+        removeParts(batch, clientId, part);
     }
 
     /** Returns the value of the session's own row. */
@@ -155,8 +155,8 @@ final class MqttSessionStore {
         return MORE + part + "/" + clientId;
     }
 
-    private static void removeParts(AtomicBatch atomicBatch, String clientId, int firstPart) {
-        atomicBatch.removeWhilePresent(i -> moreKey(firstPart + i, clientId));
+    private static void removeParts(AtomicBatch batch, String clientId, int firstPart) {
+        batch.removeWhilePresent(i -> moreKey(firstPart + i, clientId));
     }
 
     /** Returns the lines that continue the session's own row. */
@@ -171,18 +171,18 @@ final class MqttSessionStore {
         }
     }
 
-    void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState, long expiresMs) {
-        atomicBatch.put(FLIGHT + clientId, inFlightState.text());
-        if (inFlightState.sentTo() == InFlightState.ANY) {
-            atomicBatch.remove(EXPIRES + clientId);
+    void putFlight(AtomicBatch batch, String clientId, InFlightState flight, long expiresMs) {
+        batch.put(FLIGHT + clientId, flight.text());
+        if (flight.sentTo() == InFlightState.ANY) {
+            batch.remove(EXPIRES + clientId);
         } else {
-            atomicBatch.put(EXPIRES + clientId, Long.toString(expiresMs));
+            batch.put(EXPIRES + clientId, Long.toString(expiresMs));
         }
     }
 
     /** Returns when the session ends. If its client was connected at the last stop, its interval begins now. */
-    long expiresMs(String clientId, Row row, InFlightState inFlightState, long nowMs) {
-        String stored = inFlightState.sentTo() == InFlightState.ANY ? null : state.get(EXPIRES + clientId);
+    long expiresMs(String clientId, Row row, InFlightState flight, long nowMs) {
+        String stored = flight.sentTo() == InFlightState.ANY ? null : state.get(EXPIRES + clientId);
         return stored == null ? nowMs + TimeUnit.SECONDS.toMillis(row.expiryS) : Long.parseLong(stored);
     }
 
@@ -191,26 +191,26 @@ final class MqttSessionStore {
         return state.get(FLIGHT + clientId);
     }
 
-    void removeSession(AtomicBatch atomicBatch, String clientId, String queue) {
-        atomicBatch.remove(SESSION + clientId);
-        atomicBatch.remove(FLIGHT + clientId);
-        atomicBatch.remove(EXPIRES + clientId);
-        removeParts(atomicBatch, clientId, 0);
-        atomicBatch.deleteQueue(queue);
+    void removeSession(AtomicBatch batch, String clientId, String queue) {
+        batch.remove(SESSION + clientId);
+        batch.remove(FLIGHT + clientId);
+        batch.remove(EXPIRES + clientId);
+        removeParts(batch, clientId, 0);
+        batch.deleteQueue(queue);
     }
 
     /**
      * Returns the highest topic id that existed at the upgrade from a version that stored no topic ids. Data from that
      * version can only belong to topics up to this id. If the value is not stored yet, adds it to the batch.
      */
-    int legacyTopicIdMax(TopicDirectory topics, AtomicBatch atomicBatch) {
+    int legacyTopicIdMax(TopicDirectory topics, AtomicBatch batch) {
         String stored = state.get(LEGACY_TOPIC_ID);
         if (stored != null) {
             return Integer.parseInt(stored);
         }
         int max = topics.maxId();
         if (!state.isEmpty()) {
-            atomicBatch.put(LEGACY_TOPIC_ID, Integer.toString(max));
+            batch.put(LEGACY_TOPIC_ID, Integer.toString(max));
         }
         return max;
     }

@@ -115,7 +115,7 @@ public final class MqttSessions {
         MqttSessionStore.Row row = MqttSessionStore.parse(text + rows.moreSubscriptions(clientId));
         String flight = rows.flight(clientId);
         InFlightState progress = flight == null ? InFlightState.initial() : InFlightState.parse(flight);
-        MqttSession unused = register(
+        register(
                 clientId,
                 row,
                 progress,
@@ -136,10 +136,10 @@ public final class MqttSessions {
             long end,
             long expiresMs,
             boolean isRestored) {
-        MqttSession mqttSession = registerPersistent(clientId, row.user(), row.expiryS(), row.queue(), progress, end);
+        MqttSession session = registerPersistent(clientId, row.user(), row.expiryS(), row.queue(), progress, end);
         for (MqttSessionStore.Options options : row.subscriptions()) {
-            Subscriber subscriber = new Subscriber(mqttSession, options);
-            mqttSession.subscribers().put(options.filter(), subscriber);
+            Subscriber subscriber = new Subscriber(session, options);
+            session.subscribers().put(options.filter(), subscriber);
             subscriptions.add(subscriber);
             if (!subscriber.isShared() && isRestored) {
                 tailers.restoreFilter(subscriber.filter());
@@ -147,20 +147,19 @@ public final class MqttSessions {
                 tailers.addFilter(subscriber.filter(), true);
             }
         }
-        mqttSession.expireAt(expiresMs);
-        parking.addOffline(mqttSession);
-        return mqttSession;
+        session.expireAt(expiresMs);
+        parking.addOffline(session);
+        return session;
     }
 
     private MqttSession registerPersistent(
-            String clientId, String user, long expiryS, String queue, InFlightState inFlightState, long end) {
-        SessionQueue sessionQueue =
-                new SessionQueue(context, clientId, pubSub.topics().intern(queue), inFlightState, end);
-        MqttSession mqttSession = new MqttSession(context, clientId, user, expiryS, sessionQueue);
-        sessions.put(clientId, mqttSession);
+            String clientId, String user, long expiryS, String topic, InFlightState flight, long end) {
+        SessionQueue queue = new SessionQueue(context, clientId, pubSub.topics().intern(topic), flight, end);
+        MqttSession session = new MqttSession(context, clientId, user, expiryS, queue);
+        sessions.put(clientId, session);
         persistentCount++;
         persistentCharge.add(heapBytes(clientId));
-        return mqttSession;
+        return session;
     }
 
     private static long heapBytes(String clientId) {
@@ -201,108 +200,101 @@ public final class MqttSessions {
      * Resumes or creates the client's session, and closes an earlier connection with the same client id. Rejects a
      * client id whose session belongs to another user.
      */
-    public void connect(ConnectRequest connectRequest, Callback<ConnectResult> callback) {
+    public void connect(ConnectRequest request, Callback<ConnectResult> callback) {
         parking.unpark(
-                connectRequest.clientId(),
+                request.clientId(),
                 stored -> {
-                    boolean isOwn = isOwner(connectRequest.user(), stored.row().user());
+                    boolean isOwn = isOwner(request.user(), stored.row().user());
                     if (!isOwn && !pubSub.access().isDeleted(stored.row().user())) {
-                        throw notOwner(connectRequest);
+                        throw notOwner(request);
                     }
-                    return isOwn && !connectRequest.isCleanStart();
+                    return isOwn && !request.isCleanStart();
                 },
-                callback.after(unparked -> connectResident(connectRequest, callback)));
+                callback.after(unparked -> connectResident(request, callback)));
     }
 
-    private static RejectedException notOwner(ConnectRequest connectRequest) {
+    private static RejectedException notOwner(ConnectRequest request) {
         return new RejectedException(
                 ErrorCode.NOT_PERMITTED,
-                "client id: '" + connectRequest.clientId()
+                "client id: '" + request.clientId()
                         + "' (expected: one whose session does not belong to another user)");
     }
 
-    private void connectResident(ConnectRequest connectRequest, Callback<ConnectResult> callback) {
-        MqttSession existing = sessions.get(connectRequest.clientId());
-        boolean isOwn = existing == null || isOwner(connectRequest.user(), existing.owner());
+    private void connectResident(ConnectRequest request, Callback<ConnectResult> callback) {
+        MqttSession existing = sessions.get(request.clientId());
+        boolean isOwn = existing == null || isOwner(request.user(), existing.owner());
         if (existing != null && !isOwn && !pubSub.access().isDeleted(existing.owner())) {
-            callback.onRejected(notOwner(connectRequest));
+            callback.onRejected(notOwner(request));
             return;
         }
-        boolean resumes = existing != null && isOwn && existing.isPersistent() && !connectRequest.isCleanStart();
-        String partitionsProblem =
-                context.account().partitionsProblem(resumes || connectRequest.expiryS() == 0 ? 0 : 1);
+        boolean resumes = existing != null && isOwn && existing.isPersistent() && !request.isCleanStart();
+        String partitionsProblem = context.account().partitionsProblem(resumes || request.expiryS() == 0 ? 0 : 1);
         if (partitionsProblem != null) {
             callback.onRejected(new RejectedException(ErrorCode.BUSY, partitionsProblem));
             return;
         }
         SessionConnection previous = existing == null ? null : existing.connection();
         if (previous != null && previous.isDraining()) {
-            pubSub.later(WAIT_FOR_DRAIN_MS, () -> connect(connectRequest, callback));
+            pubSub.later(WAIT_FOR_DRAIN_MS, () -> connect(request, callback));
             return;
         }
         if (previous != null) {
             previous.end(SessionConnection.CloseReason.TAKEN_OVER);
-            existing = sessions.get(connectRequest.clientId()); // The session may have ended with its connection.
+            existing = sessions.get(request.clientId()); // The session may have ended with its connection.
         }
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
+        AtomicBatch batch = pubSub.state().newBatch();
         boolean replacesPersistent = existing != null && existing.isPersistent();
-        MqttSession replaced = existing != null && (connectRequest.isCleanStart() || !existing.isPersistent() || !isOwn)
-                ? existing
-                : null;
+        MqttSession replaced =
+                existing != null && (request.isCleanStart() || !existing.isPersistent() || !isOwn) ? existing : null;
         if (replaced != null) {
-            remove(replaced, atomicBatch);
+            remove(replaced, batch);
             existing = null;
         }
         boolean sessionPresent = existing != null;
-        long expiryS = Math.min(connectRequest.expiryS(), limits.expirySMax());
-        MqttSession mqttSession = existing;
+        long expiryS = Math.min(request.expiryS(), limits.expirySMax());
+        MqttSession session = existing;
         Charge reserved = context.account().newCharge(MemoryUse.METADATA);
-        if (mqttSession == null && expiryS > 0) {
-            long rowBytes = QUEUE_HEAP_BYTES + 2 * MqttSessionStore.heapBytesMax(connectRequest.clientId());
+        if (session == null && expiryS > 0) {
+            long rowBytes = QUEUE_HEAP_BYTES + 2 * MqttSessionStore.heapBytesMax(request.clientId());
             RejectedException error =
-                    replacesPersistent ? null : reserve(reserved, rowBytes + heapBytes(connectRequest.clientId()));
+                    replacesPersistent ? null : reserve(reserved, rowBytes + heapBytes(request.clientId()));
             if (error != null) {
                 callback.onRejected(error);
                 return;
             }
-            String queue = newQueue();
-            atomicBatch.createQueue(queue);
-            mqttSession = registerPersistent(
-                    connectRequest.clientId(),
-                    connectRequest.user().identity(),
-                    expiryS,
-                    queue,
-                    InFlightState.initial(),
-                    0);
-        } else if (mqttSession == null) {
-            mqttSession = new MqttSession(
-                    context, connectRequest.clientId(), connectRequest.user().identity(), 0, null);
-            sessions.put(connectRequest.clientId(), mqttSession);
+            String topic = newQueue();
+            batch.createQueue(topic);
+            session = registerPersistent(
+                    request.clientId(), request.user().identity(), expiryS, topic, InFlightState.initial(), 0);
+        } else if (session == null) {
+            session =
+                    new MqttSession(context, request.clientId(), request.user().identity(), 0, null);
+            sessions.put(request.clientId(), session);
         }
-        MqttSession found = mqttSession;
-        found.bindTo(connectRequest.user());
-        SessionQueue sessionQueue = found.queue();
-        if (sessionQueue != null) {
-            rows.putSession(atomicBatch, connectRequest.clientId(), found.row(expiryS), Integer.MAX_VALUE);
-            sessionQueue.connecting(atomicBatch);
+        MqttSession found = session;
+        found.bindTo(request.user());
+        SessionQueue queue = found.queue();
+        if (queue != null) {
+            rows.putSession(batch, request.clientId(), found.row(expiryS), Integer.MAX_VALUE);
+            queue.connecting(batch);
         }
         found.beginConnect();
-        store(atomicBatch, new ReservationCallback<>(reserved, new Callback<>() {
+        store(batch, new ReservationCallback<>(reserved, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch stored) {
                 found.endConnect();
                 if (replaced != null) {
                     discardReceipts(replaced);
                 }
-                attach(connectRequest, found, expiryS, sessionPresent, callback);
+                attach(request, found, expiryS, sessionPresent, callback);
             }
 
             @Override
             public void onRejected(RejectedException rejection) {
                 found.endConnect();
                 if (!sessionPresent && isActive(found) && found.connection() == null) {
-                    endNow(found);
-                } // The session's queue was not created.
+                    endNow(found); // Its queue was not created.
+                }
                 callback.onRejected(rejection);
             }
 
@@ -323,38 +315,35 @@ public final class MqttSessions {
     }
 
     private void attach(
-            ConnectRequest connectRequest,
-            MqttSession mqttSession,
+            ConnectRequest request,
+            MqttSession session,
             long expiryS,
             boolean sessionPresent,
             Callback<ConnectResult> callback) {
-        if (sessions.get(connectRequest.clientId()) != mqttSession) {
-            connectRequest.peer().end(SessionConnection.CloseReason.TAKEN_OVER);
+        if (!isActive(session)) {
+            request.peer().end(SessionConnection.CloseReason.TAKEN_OVER);
             return;
         }
-        SessionConnection previous = mqttSession.connection();
-        parking.removeOffline(mqttSession.clientId());
-        mqttSession.connected(connectRequest.peer(), expiryS, connectRequest.inFlightMax());
+        SessionConnection previous = session.connection();
+        parking.removeOffline(session.clientId());
+        session.connected(request.peer(), expiryS, request.inFlightMax());
         if (previous != null) {
-            previous.end(
-                    SessionConnection.CloseReason
-                            // Close the old connection only after attaching the new one; otherwise the session might
-                            // end together with the old connection.
-                            .TAKEN_OVER);
+            // Only after attaching the new connection; otherwise the session might end together with the old one.
+            previous.end(SessionConnection.CloseReason.TAKEN_OVER);
         }
-        callback.onSuccess(new ConnectResult(mqttSession, sessionPresent));
+        callback.onSuccess(new ConnectResult(session, sessionPresent));
     }
 
     /**
      * Records the packet id of a stored QoS 2 message. If the session has ended, no PUBREL will come, so the stored
      * packet id is removed instead.
      */
-    void received(MqttSession mqttSession, int packetId, int shard) {
-        SessionQueue sessionQueue = mqttSession.queue();
-        if (sessions.get(mqttSession.clientId()) == mqttSession) {
-            mqttSession.addReceived(packetId, shard);
-        } else if (sessionQueue != null) {
-            receipts.discard(sessionQueue, Map.of(packetId, shard));
+    void received(MqttSession session, int packetId, int shard) {
+        SessionQueue queue = session.queue();
+        if (isActive(session)) {
+            session.addReceived(packetId, shard);
+        } else if (queue != null) {
+            receipts.discard(queue, Map.of(packetId, shard));
         }
     }
 
@@ -375,24 +364,24 @@ public final class MqttSessions {
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
     }
 
-    private void remove(MqttSession mqttSession, AtomicBatch atomicBatch) {
-        SessionQueue sessionQueue = mqttSession.queue();
-        if (sessionQueue != null) {
-            rows.removeSession(atomicBatch, mqttSession.clientId(), sessionQueue.topic());
+    private void remove(MqttSession session, AtomicBatch batch) {
+        SessionQueue queue = session.queue();
+        if (queue != null) {
+            rows.removeSession(batch, session.clientId(), queue.topic());
         }
-        evict(mqttSession);
+        evict(session);
     }
 
     /** Removes a session from memory, without changing its stored state. */
-    void evict(MqttSession mqttSession) {
-        mqttSession.subscribers().values().forEach(this::unregister);
-        if (mqttSession.isPersistent()) {
-            parking.removeOffline(mqttSession.clientId());
+    void evict(MqttSession session) {
+        session.subscribers().values().forEach(this::unregister);
+        if (session.isPersistent()) {
+            parking.removeOffline(session.clientId());
             persistentCount--;
-            persistentCharge.add(-heapBytes(mqttSession.clientId()));
+            persistentCharge.add(-heapBytes(session.clientId()));
         }
-        boolean unused = sessions.remove(mqttSession.clientId(), mqttSession);
-        mqttSession.end();
+        boolean unused = sessions.remove(session.clientId(), session);
+        session.end();
     }
 
     /** Unregisters a subscription that was removed from its session. */
@@ -407,74 +396,72 @@ public final class MqttSessions {
     }
 
     /** Returns whether the session has not ended. */
-    boolean isActive(MqttSession mqttSession) {
-        return sessions.get(mqttSession.clientId()) == mqttSession;
+    boolean isActive(MqttSession session) {
+        return sessions.get(session.clientId()) == session;
     }
 
     /** Adds the session's current state to the batch, if it is persistent and has not ended. */
-    void putRow(MqttSession mqttSession, AtomicBatch atomicBatch) {
-        putRow(mqttSession, Integer.MAX_VALUE, atomicBatch);
+    void putRow(MqttSession session, AtomicBatch batch) {
+        putRow(session, Integer.MAX_VALUE, batch);
     }
 
     /** @param addedCount the number of subscriptions at the end that are not stored yet */
-    void putRow(MqttSession mqttSession, int addedCount, AtomicBatch atomicBatch) {
-        if (mqttSession.isPersistent() && isActive(mqttSession)) {
-            rows.putSession(atomicBatch, mqttSession.clientId(), mqttSession.row(mqttSession.expiryS()), addedCount);
+    void putRow(MqttSession session, int addedCount, AtomicBatch batch) {
+        if (session.isPersistent() && isActive(session)) {
+            rows.putSession(batch, session.clientId(), session.row(session.expiryS()), addedCount);
         }
     }
 
-    void store(AtomicBatch atomicBatch, Callback<AtomicBatch> callback) {
-        pubSub.state().store(atomicBatch, callback);
+    void store(AtomicBatch batch, Callback<AtomicBatch> callback) {
+        pubSub.state().store(batch, callback);
     }
 
-    public void disconnected(MqttSession mqttSession, SessionConnection sessionConnection) {
-        if (mqttSession.isAttachedTo(sessionConnection)) {
-            mqttSession.disconnected(pubSub.nowMs());
-            SessionQueue sessionQueue = mqttSession.queue();
-            if (sessionQueue != null) {
-                sessionQueue.persist();
+    public void disconnected(MqttSession session, SessionConnection connection) {
+        if (session.isAttachedTo(connection)) {
+            session.disconnected(pubSub.nowMs());
+            SessionQueue queue = session.queue();
+            if (queue != null) {
+                queue.persist();
             }
-            if (mqttSession.isExpired(pubSub.nowMs())) {
-                endNow(mqttSession);
-            } else if (sessionQueue != null) {
-                parking.addOffline(mqttSession);
+            if (session.isExpired(pubSub.nowMs())) {
+                endNow(session);
+            } else if (queue != null) {
+                parking.addOffline(session);
                 pubSub.later(0, parking::work);
             }
         }
     }
 
     /** Applies the Session Expiry Interval from a DISCONNECT. */
-    public void expireAfter(MqttSession mqttSession, long expiryS) {
-        if (mqttSession.isPersistent()) {
-            mqttSession.expireAfter(Math.min(expiryS, limits.expirySMax()));
-            AtomicBatch atomicBatch = pubSub.state().newBatch();
-            putRow(mqttSession, atomicBatch);
-            store(atomicBatch, new LoggingCallback<>("the session expiry interval"));
+    public void expireAfter(MqttSession session, long expiryS) {
+        if (session.isPersistent()) {
+            session.expireAfter(Math.min(expiryS, limits.expirySMax()));
+            AtomicBatch batch = pubSub.state().newBatch();
+            putRow(session, batch);
+            store(batch, new LoggingCallback<>("the session expiry interval"));
         }
     }
 
     /** Closes the session's connection and ends the session. Completes once that is stored. */
-    void delete(MqttSession mqttSession, Callback<Boolean> callback) {
-        SessionConnection connection = mqttSession.connection();
+    void delete(MqttSession session, Callback<Boolean> callback) {
+        SessionConnection connection = session.connection();
         if (connection != null) {
             connection.end(SessionConnection.CloseReason.DELETED);
         }
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
-        if (isActive(mqttSession)) { // It may have ended with its connection.
-            remove(mqttSession, atomicBatch);
+        AtomicBatch batch = pubSub.state().newBatch();
+        if (isActive(session)) { // It may have ended with its connection.
+            remove(session, batch);
         }
-        store(atomicBatch, callback.after(stored -> {
-            discardReceipts(mqttSession);
+        store(batch, callback.after(stored -> {
+            discardReceipts(session);
             callback.onSuccess(true);
         }));
     }
 
-    private void endNow(MqttSession mqttSession) {
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
-        remove(mqttSession, atomicBatch);
-        store(
-                atomicBatch,
-                new LoggingCallback<Boolean>("the end of a session").after(stored -> discardReceipts(mqttSession)));
+    private void endNow(MqttSession session) {
+        AtomicBatch batch = pubSub.state().newBatch();
+        remove(session, batch);
+        store(batch, new LoggingCallback<Boolean>("the end of a session").after(stored -> discardReceipts(session)));
     }
 
     /**
@@ -482,9 +469,9 @@ public final class MqttSessions {
      * otherwise a restart could restore the session without its packet ids.
      */
     private void discardReceipts(MqttSession ended) {
-        SessionQueue sessionQueue = ended.queue();
-        if (sessionQueue != null) {
-            receipts.discard(sessionQueue, ended.received());
+        SessionQueue queue = ended.queue();
+        if (queue != null) {
+            receipts.discard(queue, ended.received());
         }
     }
 
@@ -494,18 +481,16 @@ public final class MqttSessions {
         long persistentBytes = 0;
         long otherBytes = 0;
         int endedCount = 0;
-        for (MqttSession mqttSession : List.copyOf(sessions.values())) {
-            SessionQueue sessionQueue = mqttSession.queue();
-            if (mqttSession.isExpired(nowMs)
-                    && !parked.isBusy(mqttSession.clientId())
-                    && endedCount++ < ENDED_PER_SWEEP_MAX) {
+        for (MqttSession session : List.copyOf(sessions.values())) {
+            SessionQueue queue = session.queue();
+            if (session.isExpired(nowMs) && !parked.isBusy(session.clientId()) && endedCount++ < ENDED_PER_SWEEP_MAX) {
                 expiredCount++;
-                endNow(mqttSession);
-            } else if (sessionQueue != null) {
-                sessionQueue.persist();
-                persistentBytes += mqttSession.trackedBytes();
+                endNow(session);
+            } else if (queue != null) {
+                queue.persist();
+                persistentBytes += session.trackedBytes();
             } else {
-                otherBytes += mqttSession.trackedBytes();
+                otherBytes += session.trackedBytes();
             }
         }
         trackedByPersistent.resize(persistentBytes);

@@ -33,7 +33,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private static final Deque<MqttDelivery> NONE_WAITING = new ArrayDeque<>(0);
 
     private final SessionContext context;
-    private final SessionConnection sessionConnection;
+    private final SessionConnection connection;
     private final int inFlightMax;
     private final @Nullable SessionQueue sessionQueue;
     private Deque<MqttDelivery> waiting = NONE_WAITING;
@@ -54,11 +54,11 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private boolean isClosed;
 
     private static final class Sent {
-        private final MqttDelivery mqttDelivery;
+        private final MqttDelivery delivery;
         private boolean isReceived;
 
-        Sent(MqttDelivery mqttDelivery, boolean isReceived) {
-            this.mqttDelivery = mqttDelivery;
+        Sent(MqttDelivery delivery, boolean isReceived) {
+            this.delivery = delivery;
             this.isReceived = isReceived;
         }
     }
@@ -80,19 +80,15 @@ final class Outbox implements ApplicationMessageCache.Loader {
      * @param inFlightMax the client's Receive Maximum
      * @param sessionQueue the session's queue; null unless the session is persistent
      */
-    Outbox(
-            SessionContext context,
-            SessionConnection sessionConnection,
-            int inFlightMax,
-            @Nullable SessionQueue sessionQueue) {
+    Outbox(SessionContext context, SessionConnection connection, int inFlightMax, @Nullable SessionQueue sessionQueue) {
         this.context = context;
-        this.sessionConnection = sessionConnection;
+        this.connection = connection;
         this.inFlightMax = inFlightMax;
         this.sessionQueue = sessionQueue;
     }
 
     SessionConnection peer() {
-        return sessionConnection;
+        return connection;
     }
 
     /** Closes the outbox and returns shared subscription messages to their groups. */
@@ -100,25 +96,25 @@ final class Outbox implements ApplicationMessageCache.Loader {
         isClosed = true;
         context.cache().cancel(this);
         List<MqttDelivery> unfinished = new ArrayList<>(waiting);
-        sent.values().forEach(each -> unfinished.add(each.mqttDelivery));
+        sent.values().forEach(each -> unfinished.add(each.delivery));
         waiting = NONE_WAITING;
         sent = Map.of();
         charge();
-        unfinished.forEach(mqttDelivery -> mqttDelivery.settle(false));
+        unfinished.forEach(delivery -> delivery.settle(false));
     }
 
     /** Queues an in-memory message. Returns false if the queue is full. */
-    boolean add(MqttDelivery mqttDelivery, long nowMs) {
+    boolean add(MqttDelivery delivery, long nowMs) {
         long countMax = Math.max(WAITING_MAX, context.limits().messagesMax());
         if (waiting.size() >= countMax) {
-            context.reportDropped(sessionConnection.id(), countMax);
+            context.reportDropped(connection.id(), countMax);
             return false;
         }
-        mqttDelivery.sinceMs(nowMs);
+        delivery.sinceMs(nowMs);
         waiting = waiting.isEmpty() ? new ArrayDeque<>(1) : waiting;
-        waiting.add(mqttDelivery);
+        waiting.add(delivery);
         largestCount = Math.max(largestCount, waiting.size());
-        deliveryBytes += mqttDelivery.heapBytes();
+        deliveryBytes += delivery.heapBytes();
         charge();
         return true;
     }
@@ -135,10 +131,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
         searchedSlices = 0;
         pumpMs = 0;
         try {
-            while (needsPump && !isClosed && sessionConnection.isReady()) {
+            while (needsPump && !isClosed && connection.isReady()) {
                 needsPump = false;
                 boolean hasSent = sendWaiting();
-                if ((sessionQueue != null && sessionConnection.isReady() && sendQueued(sessionQueue))
+                if ((sessionQueue != null && connection.isReady() && sendQueued(sessionQueue))
                         || hasSent) { // Alternate between both queues, so that neither starves.
                     needsPump = true;
                 }
@@ -148,7 +144,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         shrink();
         charge();
-        sessionConnection.flush();
+        connection.flush();
     }
 
     private long pumpMs() {
@@ -253,36 +249,36 @@ final class Outbox implements ApplicationMessageCache.Loader {
      * Sends a message after checking the client's current permissions. Every delivery goes through this method,
      * including live, retained, queued, resent, shared and will messages.
      */
-    private Outcome send(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
-        if (context.topicIds().isDeleted(message.brokerTopic(), mqttDelivery.topicId(), mqttDelivery.location())) {
+    private Outcome send(MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
+        if (context.topicIds().isDeleted(message.brokerTopic(), delivery.topicId(), delivery.location())) {
             return Outcome.FINISHED;
         }
         if (!context.pubSub()
                 .access()
                 .mayDeliver(
-                        sessionConnection.principal(),
-                        sessionConnection.id(),
+                        connection.principal(),
+                        connection.id(),
                         message.brokerTopic(),
                         message.topic(),
-                        mqttDelivery.group())) {
+                        delivery.group())) {
             return Outcome.DENIED;
         }
-        if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate, pumpMs())) {
+        if (!connection.publish(delivery, message, packetId, isDuplicate, pumpMs())) {
             return message.secondsLeft(pumpMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
         }
         if (packetId == 0) {
             return Outcome.FINISHED;
         }
-        awaitAcknowledgement(mqttDelivery, packetId, false);
+        awaitAcknowledgement(delivery, packetId, false);
         return Outcome.IN_FLIGHT;
     }
 
-    private void awaitAcknowledgement(MqttDelivery mqttDelivery, int packetId, boolean isReceived) {
-        mqttDelivery.sinceMs(pumpMs());
+    private void awaitAcknowledgement(MqttDelivery delivery, int packetId, boolean isReceived) {
+        delivery.sinceMs(pumpMs());
         sent = sent.isEmpty() ? new LinkedHashMap<>(2) : sent;
-        sent.put(packetId, new Sent(mqttDelivery, isReceived));
+        sent.put(packetId, new Sent(delivery, isReceived));
         largestCount = Math.max(largestCount, sent.size());
-        deliveryBytes += mqttDelivery.heapBytes();
+        deliveryBytes += delivery.heapBytes();
     }
 
     private int freePacketId() {
@@ -299,8 +295,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     /** Returns the message, or null while it is being loaded; {@link #pump} then runs again. */
-    private @Nullable ApplicationMessage find(MqttDelivery mqttDelivery) {
-        ApplicationMessage message = context.cache().get(mqttDelivery.location());
+    private @Nullable ApplicationMessage find(MqttDelivery delivery) {
+        ApplicationMessage message = context.cache().get(delivery.location());
         if (message == null && !isLoading) {
             isLoading = true;
             context.cache().load(this);
@@ -316,7 +312,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         return Stream.concat(
                         waiting.stream()
                                 .limit(isBlocked ? 0 : LOAD_BATCH_SIZE)
-                                .takeWhile(mqttDelivery -> mqttDelivery.matches() == null),
+                                .takeWhile(delivery -> delivery.matches() == null),
                         queued.stream().limit(LOAD_BATCH_SIZE))
                 .mapToLong(MqttDelivery::location)
                 .filter(location -> context.cache().get(location) == null)
@@ -332,16 +328,16 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         List<MqttDelivery> lost = waiting.stream()
                 .limit(LOAD_BATCH_SIZE)
-                .filter(mqttDelivery -> mqttDelivery.location() == location)
+                .filter(delivery -> delivery.location() == location)
                 .toList();
-        for (MqttDelivery mqttDelivery : lost) {
-            waiting.remove(mqttDelivery);
-            deliveryBytes -= mqttDelivery.heapBytes();
+        for (MqttDelivery delivery : lost) {
+            waiting.remove(delivery);
+            deliveryBytes -= delivery.heapBytes();
         }
         if (sessionQueue != null) {
             sessionQueue.onDeleted(location);
         }
-        lost.forEach(mqttDelivery -> mqttDelivery.settle(true));
+        lost.forEach(delivery -> delivery.settle(true));
     }
 
     @Override
@@ -354,10 +350,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
     void acknowledged(int packetId) {
         Sent known = sent.isEmpty() ? null : sent.remove(packetId);
         if (known != null) {
-            deliveryBytes -= known.mqttDelivery.heapBytes();
-            known.mqttDelivery.settle(true);
-            if (sessionQueue != null && known.mqttDelivery.offset() != MqttDelivery.NO_OFFSET) {
-                sessionQueue.done(known.mqttDelivery.offset());
+            deliveryBytes -= known.delivery.heapBytes();
+            known.delivery.settle(true);
+            if (sessionQueue != null && known.delivery.offset() != MqttDelivery.NO_OFFSET) {
+                sessionQueue.done(known.delivery.offset());
             }
         }
         pump();
@@ -370,10 +366,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
             return false;
         }
         known.isReceived = true;
-        if (known.mqttDelivery.offset() == MqttDelivery.NO_OFFSET || sessionQueue == null) {
-            sessionConnection.release(packetId);
+        if (known.delivery.offset() == MqttDelivery.NO_OFFSET || sessionQueue == null) {
+            connection.release(packetId);
         } else {
-            sessionQueue.received(known.mqttDelivery.offset());
+            sessionQueue.received(known.delivery.offset());
         }
         return true;
     }
@@ -386,8 +382,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
     void receiptStored(long offset) {
         int packetId = Objects.requireNonNull(sessionQueue).packetId(offset);
         if (sent.containsKey(packetId)) {
-            sessionConnection.release(packetId);
-            sessionConnection.flush();
+            connection.release(packetId);
+            connection.flush();
         }
     }
 
@@ -410,17 +406,16 @@ final class Outbox implements ApplicationMessageCache.Loader {
      */
     boolean shed(long beforeMs) {
         List<MqttDelivery> dropped = new ArrayList<>();
-        waiting.removeIf(mqttDelivery -> mqttDelivery.qos() == 0
-                && mqttDelivery.sinceMs() < beforeMs
-                && mqttDelivery.group() == null
-                && dropped.add(mqttDelivery));
-        dropped.forEach(mqttDelivery -> deliveryBytes -= mqttDelivery.heapBytes());
+        waiting.removeIf(delivery -> delivery.qos() == 0
+                && delivery.sinceMs() < beforeMs
+                && delivery.group() == null
+                && dropped.add(delivery));
+        dropped.forEach(delivery -> deliveryBytes -= delivery.heapBytes());
         shrink();
         charge();
         MqttDelivery queued = waiting.peek();
         return (queued != null && queued.sinceMs() < beforeMs)
-                || (!sent.isEmpty()
-                        && sent.values().iterator().next().mqttDelivery.sinceMs() < beforeMs);
+                || (!sent.isEmpty() && sent.values().iterator().next().delivery.sinceMs() < beforeMs);
     }
 
     /** Java's collections never shrink, so an empty one is dropped. */

@@ -30,17 +30,17 @@ public final class PublishService {
     private static final int LOAD_WAITS_MAX = 500;
 
     private final PubSub pubSub;
-    private final MqttSessions mqttSessions;
+    private final MqttSessions sessions;
     private final RateLimitedLog warnings;
     private final Predicate<String> needsOwnTopic;
     private final DelayedRetained delayed;
 
-    public PublishService(PubSub pubSub, MqttSessions mqttSessions) {
+    public PublishService(PubSub pubSub, MqttSessions sessions) {
         this.pubSub = pubSub;
-        this.mqttSessions = mqttSessions;
-        this.needsOwnTopic = mqttSessions.subscriptions()::hasSharedOn;
+        this.sessions = sessions;
+        this.needsOwnTopic = sessions.subscriptions()::hasSharedOn;
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
-        this.delayed = new DelayedRetained(mqttSessions.context(), this);
+        this.delayed = new DelayedRetained(sessions.context(), this);
     }
 
     /** Call once per second. */
@@ -66,13 +66,13 @@ public final class PublishService {
      * @param packetId the packet id for QoS 2; 0 otherwise
      */
     public void publish(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
-        MqttSession mqttSession = from.session();
-        if (packetId == 0 || mqttSession == null) {
+        MqttSession session = from.session();
+        if (packetId == 0 || session == null) {
             store(from, content, packetId, callback);
-        } else if (mqttSession.received().containsKey(packetId)) {
+        } else if (session.received().containsKey(packetId)) {
             callback.onSuccess(true); // A duplicate: the client missed the PUBREC.
         } else {
-            Callback<Boolean> all = mqttSession.pendingPublishes().begin(packetId, callback);
+            Callback<Boolean> all = session.pendingPublishes().begin(packetId, callback);
             if (all != null) {
                 store(from, content, packetId, all);
             }
@@ -80,8 +80,8 @@ public final class PublishService {
     }
 
     private void store(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
-        MqttSession mqttSession = from.session();
-        RejectedException error = packetId == 0 || mqttSession == null ? null : checkPacketIdMemory(mqttSession);
+        MqttSession session = from.session();
+        RejectedException error = packetId == 0 || session == null ? null : checkPacketIdMemory(session);
         if (error == null && content.isRetainedLater()) {
             String topic = place(content.topic()).topic();
             delayed.admit(
@@ -90,7 +90,7 @@ public final class PublishService {
         }
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
-            error = mqttSessions.reserveRetained(content.topic(), reserved);
+            error = sessions.reserveRetained(content.topic(), reserved);
         }
         if (error == null) {
             store(from, content, packetId, content.isRetained(), new ReservationCallback<>(reserved, callback));
@@ -107,18 +107,18 @@ public final class PublishService {
         }
     }
 
-    private @Nullable RejectedException checkPacketIdMemory(MqttSession mqttSession) {
+    private @Nullable RejectedException checkPacketIdMemory(MqttSession session) {
         MemoryAccount memory = pubSub.memory();
-        MemoryUse use = Subscriptions.useOf(mqttSession);
-        boolean fits = mqttSession.received().size() < UNRELEASED_MAX_WHILE_FULL
+        MemoryUse use = Subscriptions.useOf(session);
+        boolean fits = session.received().size() < UNRELEASED_MAX_WHILE_FULL
                 || memory.hasCapacity(use, MqttDelivery.HEAP_BYTES);
         return fits ? null : RejectedException.overBudget(memory, use);
     }
 
     private void store(Sender from, PublishContent content, int packetId, boolean retains, Callback<Boolean> callback) {
-        MqttSession mqttSession = from.session();
-        SessionQueue sessionQueue = mqttSession == null ? null : mqttSession.queue();
-        String receipt = packetId > 0 && sessionQueue != null ? Receipts.key(sessionQueue, packetId) : null;
+        MqttSession session = from.session();
+        SessionQueue queue = session == null ? null : session.queue();
+        String receipt = packetId > 0 && queue != null ? Receipts.key(queue, packetId) : null;
         Publication publication = publication(from, content, retains, receipt);
         pubSub.publisher()
                 .publish(
@@ -126,13 +126,13 @@ public final class PublishService {
                         from.clientId(),
                         from.isWill(),
                         publication,
-                        () -> mqttSession == null || !mqttSession.received().containsKey(packetId),
+                        () -> session == null || !session.received().containsKey(packetId),
                         callback.after(published -> {
-                            if (packetId > 0 && mqttSession != null && !published.isDuplicate()) {
-                                mqttSessions.received(mqttSession, packetId, published.shard());
+                            if (packetId > 0 && session != null && !published.isDuplicate()) {
+                                sessions.received(session, packetId, published.shard());
                             }
                             if (retains && !published.isDuplicate()) {
-                                mqttSessions.retain(published.shard(), content.topic(), published.retained());
+                                sessions.retain(published.shard(), content.topic(), published.retained());
                             }
                             callback.onSuccess(true);
                         }));
@@ -169,8 +169,8 @@ public final class PublishService {
     }
 
     /** Releases a QoS 2 packet id, and completes once that is persisted. */
-    public void release(MqttSession mqttSession, int packetId, Callback<Boolean> callback) {
-        release(mqttSession, packetId, callback, LOAD_WAITS_MAX);
+    public void release(MqttSession session, int packetId, Callback<Boolean> callback) {
+        release(session, packetId, callback, LOAD_WAITS_MAX);
     }
 
     /**
@@ -178,24 +178,24 @@ public final class PublishService {
      * until then the release waits. Otherwise the id could remain stored in a shard, and the client's next message
      * with that id would be dropped as a duplicate.
      */
-    private void release(MqttSession mqttSession, int packetId, Callback<Boolean> callback, int waitsLeft) {
-        SessionQueue sessionQueue = mqttSession.queue();
-        Integer shard = mqttSession.received().get(packetId);
-        if (sessionQueue != null && shard != null) {
+    private void release(MqttSession session, int packetId, Callback<Boolean> callback, int waitsLeft) {
+        SessionQueue queue = session.queue();
+        Integer shard = session.received().get(packetId);
+        if (queue != null && shard != null) {
             pubSub.publisher()
                     .removeReceipts(
                             shard,
-                            List.of(Receipts.key(sessionQueue, packetId)),
-                            callback.after(stored -> callback.onSuccess(mqttSession.removeReceived(packetId))));
-        } else if (sessionQueue == null || pubSub.publisher().isLoaded()) {
-            callback.onSuccess(mqttSession.removeReceived(packetId));
+                            List.of(Receipts.key(queue, packetId)),
+                            callback.after(stored -> callback.onSuccess(session.removeReceived(packetId))));
+        } else if (queue == null || pubSub.publisher().isLoaded()) {
+            callback.onSuccess(session.removeReceived(packetId));
         } else if (waitsLeft == 0) {
             callback.onUnknown("a shard is unavailable");
         } else {
-            SessionConnection asking = mqttSession.connection();
+            SessionConnection asking = session.connection();
             pubSub.later(LOAD_WAIT_MS, () -> {
-                if (mqttSession.connection() == asking) {
-                    release(mqttSession, packetId, callback, waitsLeft - 1);
+                if (session.connection() == asking) {
+                    release(session, packetId, callback, waitsLeft - 1);
                 } else { // The client's connection has changed, so the packet id may by now belong to a new message.
                     callback.onUnknown("the connection has ended");
                 }

@@ -85,7 +85,7 @@ public final class SessionAdministration {
     }
 
     public void deleteSession(String clientId, Callback<Boolean> callback) {
-        MqttSession unused = require(clientId);
+        require(clientId);
         sessions.parking().unpark(clientId, parked -> false, callback.after(unparked -> {
             MqttSession resident = sessions.resident(clientId);
             if (resident == null) {

@@ -27,8 +27,7 @@ public interface SessionConnection {
      * @param isDuplicate the DUP flag
      * @return false if the message has expired or exceeds the client's Maximum Packet Size
      */
-    boolean publish(
-            MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs);
+    boolean publish(MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs);
 
     /** Writes a PUBREL. */
     void release(int packetId);

@@ -231,13 +231,13 @@ final class SessionParking {
         } else if (resumes) {
             resume(clientId, stored, callback);
         } else {
-            AtomicBatch atomicBatch = state.newBatch();
-            parked.deleteQueue(stored, atomicBatch);
+            AtomicBatch batch = state.newBatch();
+            parked.deleteQueue(stored, batch);
             parked.setBusy(clientId, true);
             parked.remove(
                     clientId,
                     stored,
-                    atomicBatch,
+                    batch,
                     new ReservationCallback<>(() -> parked.setBusy(clientId, false), callback));
         }
     }

@@ -51,7 +51,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     private @Nullable Queue<MqttDelivery> readAhead;
 
-    private InFlightState inFlightState;
+    private InFlightState flight;
     /** The offset up to which references have been read into {@link #readAhead}. */
     private long readTo;
 
@@ -75,26 +75,26 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
      * Creates the queue.
      *
      * @param topic the topic that stores the queue
-     * @param inFlightState the client's progress
+     * @param flight the client's progress
      * @param end the offset that the next message will get
      */
-    SessionQueue(SessionContext context, String clientId, String topic, InFlightState inFlightState, long end) {
+    SessionQueue(SessionContext context, String clientId, String topic, InFlightState flight, long end) {
         this.context = context;
         this.clientId = clientId;
         this.topic = topic;
         this.firstOffset = topic.indexOf('-') < 0 ? 0 : Integer.parseInt(topic.substring(topic.indexOf('-') + 1));
-        this.inFlightState = inFlightState;
-        this.readTo = inFlightState.low();
+        this.flight = flight;
+        this.readTo = flight.low();
         this.end = end;
-        this.sentTo = Math.min(inFlightState.sentTo(), end);
-        this.isDirty = inFlightState.sentTo() == InFlightState.ANY;
+        this.sentTo = Math.min(flight.sentTo(), end);
+        this.isDirty = flight.sentTo() == InFlightState.ANY;
     }
 
     /** Returns how many messages the client has yet to acknowledge, not counting those that will be dropped. */
     long unacknowledgedCount() {
         return Math.min(
                 context.limits().messagesMax(),
-                end - inFlightState.low() - inFlightState.done().size());
+                end - flight.low() - flight.done().size());
     }
 
     String topic() {
@@ -119,7 +119,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Returns the number of entries from the first unacknowledged one to the end. */
     long backlog() {
-        return end - inFlightState.low();
+        return end - flight.low();
     }
 
     boolean isIdle() {
@@ -128,9 +128,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Returns the client's progress, without the entries before the offset, which retention has deleted. */
     InFlightState progressFrom(long offset) {
-        inFlightState = inFlightState.skipTo(offset);
-        readTo = inFlightState.low();
-        return inFlightState.sentTo(Math.max(sentTo, inFlightState.low()));
+        flight = flight.skipTo(offset);
+        readTo = flight.low();
+        return flight.sentTo(Math.max(sentTo, flight.low()));
     }
 
     /** While the session is being parked, nothing is persisted, since that would recreate its rows. */
@@ -146,13 +146,13 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
      * Records in the batch that the client is connecting. Individual sends are not persisted, so after a crash every
      * queued message counts as possibly sent.
      */
-    void connecting(AtomicBatch atomicBatch) {
+    void connecting(AtomicBatch batch) {
         isSending = true;
-        context.store().putFlight(atomicBatch, clientId, stateToPersist(), expiresMs);
+        context.store().putFlight(batch, clientId, stateToPersist(), expiresMs);
     }
 
     private InFlightState stateToPersist() {
-        return inFlightState.sentTo(isSending ? InFlightState.ANY : sentTo);
+        return flight.sentTo(isSending ? InFlightState.ANY : sentTo);
     }
 
     /** Attaches a new connection, which gets all unacknowledged messages again. */
@@ -172,14 +172,14 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         isSending = false;
         readAhead = null;
         aheadBytes = 0;
-        readTo = inFlightState.low();
+        readTo = flight.low();
     }
 
     /** Called once a message reference has been appended to the queue. */
-    void stored(MqttDelivery mqttDelivery) {
-        end = mqttDelivery.offset() + 1;
-        if (outbox != null && !isReading && readTo == mqttDelivery.offset() && ahead().size() < aheadCountMax()) {
-            add(mqttDelivery);
+    void stored(MqttDelivery delivery) {
+        end = delivery.offset() + 1;
+        if (outbox != null && !isReading && readTo == delivery.offset() && ahead().size() < aheadCountMax()) {
+            add(delivery);
         }
     }
 
@@ -191,15 +191,15 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     @Nullable
     MqttDelivery next() {
         MqttDelivery next = readAhead == null ? null : readAhead.peek();
-        while (next != null && inFlightState.isDone(next.offset())) {
+        while (next != null && flight.isDone(next.offset())) {
             next = removeFirst();
         }
         if (next == null) {
             read();
             return null;
         }
-        boolean isIdFree = next.offset() - inFlightState.low() < PACKET_IDS;
-        boolean mayGrow = inFlightState.size() < TRACKED_MAX_WHILE_FULL
+        boolean isIdFree = next.offset() - flight.low() < PACKET_IDS;
+        boolean mayGrow = flight.size() < TRACKED_MAX_WHILE_FULL
                 || next.offset() < sentTo
                 || context.account().hasCapacity(MemoryUse.METADATA, MqttDelivery.HEAP_BYTES);
         return isIdFree && mayGrow ? next : null;
@@ -215,7 +215,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Removes the next delivery for sending. Returns whether it may be a duplicate. */
     boolean dequeue(MqttDelivery next) {
-        MqttDelivery unused = removeFirst();
+        removeFirst();
         boolean isDuplicate = next.offset() < sentTo;
         if (!isDuplicate) {
             sentTo = next.offset() + 1;
@@ -233,20 +233,20 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Returns the estimated heap use beyond that of an idle session. */
     long inFlightStateBytes() {
-        return inFlightState.heapBytes();
+        return flight.heapBytes();
     }
 
     /** Skips a deleted message, unless the client has received it and still needs its PUBREL. */
     void onDeleted(long location) {
-        for (MqttDelivery mqttDelivery : ahead()) {
-            if (mqttDelivery.location() == location && !inFlightState.isReceived(mqttDelivery.offset())) {
-                done(mqttDelivery.offset());
+        for (MqttDelivery delivery : ahead()) {
+            if (delivery.location() == location && !flight.isReceived(delivery.offset())) {
+                done(delivery.offset());
             }
         }
     }
 
     boolean isReceived(long offset) {
-        return inFlightState.isReceived(offset);
+        return flight.isReceived(offset);
     }
 
     /** Records a PUBREC, so the message is not resent. Notifies the outbox once that is persisted. */
@@ -254,11 +254,11 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         if (unpersistedReceipts.contains(offset)) {
             return;
         }
-        if (inFlightState.isReceived(offset)) {
+        if (flight.isReceived(offset)) {
             receiptStored(offset);
             return;
         }
-        inFlightState = inFlightState.received(offset);
+        flight = flight.received(offset);
         unpersistedReceipts = unpersistedReceipts.isEmpty() ? new LinkedHashSet<>() : unpersistedReceipts;
         unpersistedReceipts.add(offset);
         isDirty = true;
@@ -279,7 +279,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Marks a message as acknowledged. */
     void done(long offset) {
-        inFlightState = inFlightState.done(offset);
+        flight = flight.done(offset);
         isDirty = true;
     }
 
@@ -292,9 +292,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         isStoring = true;
         List<Long> receipts = List.copyOf(unpersistedReceipts);
         PubSub pubSub = context.pubSub();
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
-        context.store().putFlight(atomicBatch, clientId, stateToPersist(), expiresMs);
-        pubSub.state().store(atomicBatch, new Callback<>() {
+        AtomicBatch batch = pubSub.state().newBatch();
+        context.store().putFlight(batch, clientId, stateToPersist(), expiresMs);
+        pubSub.state().store(batch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch stored) {
                 isStoring = false;
@@ -335,7 +335,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         long countMax = context.limits().messagesMax();
         if (end - readTo > countMax) {
             context.reportDropped(clientId, countMax);
-            inFlightState = inFlightState.skipTo(end - countMax);
+            flight = flight.skipTo(end - countMax);
             isDirty = true;
             readTo = end - countMax;
         }
@@ -354,7 +354,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         if (outbox != null && readingFrom == readTo) {
             read.entries().forEach((offset, entry) -> add(MqttDelivery.decode(entry, offset)));
             if (read.isTruncated()) {
-                inFlightState = inFlightState.skipTo(read.nextOffset()); // Retention deleted the earlier entries.
+                flight = flight.skipTo(read.nextOffset()); // Retention deleted the earlier entries.
             }
             skipTo(read.nextOffset());
         }

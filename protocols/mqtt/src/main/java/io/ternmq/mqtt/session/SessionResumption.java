@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,7 +185,7 @@ final class SessionResumption implements Callback<Boolean> {
     }
 
     private void enqueue(byte[] entry, AtomicBatch batch) {
-        LongSupplier unused = batch.enqueue(session.row().queue(), entry);
+        batch.enqueue(session.row().queue(), entry);
         queuedCount++;
     }
 

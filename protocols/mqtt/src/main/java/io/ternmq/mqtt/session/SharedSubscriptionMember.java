@@ -41,8 +41,8 @@ final class SharedSubscriptionMember implements Callback<Received> {
 
     private final SessionContext context;
     private final PubSub pubSub;
-    private final MqttSession mqttSession;
-    private final SessionConnection sessionConnection;
+    private final MqttSession session;
+    private final SessionConnection connection;
     private final MqttSessionStore.Options options;
     private final SharedFilter shared;
     private final String topic;
@@ -61,13 +61,13 @@ final class SharedSubscriptionMember implements Callback<Received> {
 
     SharedSubscriptionMember(
             SessionContext context,
-            MqttSession mqttSession,
-            SessionConnection sessionConnection,
+            MqttSession session,
+            SessionConnection connection,
             MqttSessionStore.Options options) {
         this.context = context;
         this.pubSub = context.pubSub();
-        this.mqttSession = mqttSession;
-        this.sessionConnection = sessionConnection;
+        this.session = session;
+        this.connection = connection;
         this.options = options;
         this.caller = pubSub.newReceiver();
         this.shared = SharedFilter.of(options.filter());
@@ -109,15 +109,15 @@ final class SharedSubscriptionMember implements Callback<Received> {
     /** Counts the client as a member of the group for the next minute, so that alerts and views see it. */
     void renewMembership() {
         if (isAuthorized()) {
-            pubSub.presence().renewConsumer(shared.group(), mqttSession.clientId(), sessionConnection.remoteAddress());
+            pubSub.presence().renewConsumer(shared.group(), session.clientId(), connection.remoteAddress());
         }
     }
 
     private boolean isAuthorized() {
         return pubSub.access()
                 .mayDeliver(
-                        sessionConnection.principal(),
-                        sessionConnection.id(),
+                        connection.principal(),
+                        connection.id(),
                         Objects.requireNonNullElse(shared.filter().brokerTopic(), ANY_FIRST_LEVEL),
                         shared.filter().toString(),
                         shared.group());
@@ -175,12 +175,12 @@ final class SharedSubscriptionMember implements Callback<Received> {
                 continue;
             }
             context.cache().put(message);
-            mqttSession.deliver(
+            session.deliver(
                     MqttDelivery.ofShared(
                             message, context.topicIds().of(message), options, new HeldLease(leased.lease())),
                     nowMs);
         }
-        mqttSession.pump();
+        session.pump();
         receive();
     }
 
@@ -203,7 +203,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
             isEnded = true;
             cancelReceive();
             caller.close();
-            pubSub.presence().removeConsumer(shared.group(), mqttSession.clientId());
+            pubSub.presence().removeConsumer(shared.group(), session.clientId());
         }
     }
 

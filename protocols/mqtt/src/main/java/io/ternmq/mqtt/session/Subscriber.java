@@ -5,25 +5,21 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 
 /** One subscription of a session. Compared by identity in the filter tree. */
 final class Subscriber {
-    private final MqttSession mqttSession;
+    private final MqttSession session;
 
     private final MqttSessionStore.Options options;
 
-    Subscriber(MqttSession mqttSession, MqttSessionStore.Options options) {
-        this.mqttSession = mqttSession;
+    Subscriber(MqttSession session, MqttSessionStore.Options options) {
+        this.session = session;
         this.options = options;
     }
 
-    private static boolean isShared(MqttSessionStore.Options options) {
+    boolean isShared() {
         return options.filter().startsWith(SharedFilter.PREFIX);
     }
 
-    boolean isShared() {
-        return isShared(options);
-    }
-
     MqttSession session() {
-        return mqttSession;
+        return session;
     }
 
     /**

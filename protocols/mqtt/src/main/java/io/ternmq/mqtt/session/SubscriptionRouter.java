@@ -112,19 +112,19 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                 }
             }
             for (Map.Entry<MqttSession, SubscriptionMatch> match : matches.entrySet()) {
-                MqttSession mqttSession = match.getKey();
-                MqttDelivery mqttDelivery =
+                MqttSession session = match.getKey();
+                MqttDelivery delivery =
                         match.getValue().delivery(message.location(), topicId, message.qos(), message.isRetained());
-                if (mqttDelivery.qos() > 0 && mqttSession.isPersistent()) {
-                    references.add(new QueuedReference(mqttSession, mqttDelivery, message));
-                    mqttSession.beginRequest();
-                    newReferenceBytes += REFERENCE_HEAP_BYTES + 2L * Integer.BYTES * mqttDelivery.identifiers().length;
+                if (delivery.qos() > 0 && session.isPersistent()) {
+                    references.add(new QueuedReference(session, delivery, message));
+                    session.beginRequest();
+                    newReferenceBytes += REFERENCE_HEAP_BYTES + 2L * Integer.BYTES * delivery.identifiers().length;
                 } else {
-                    mqttSession.deliver(mqttDelivery, nowMs);
+                    session.deliver(delivery, nowMs);
                     if (needsMatching) {
-                        touched.add(mqttSession);
+                        touched.add(session);
                     }
-                    bytes += mqttDelivery.heapBytes();
+                    bytes += delivery.heapBytes();
                 }
             }
             if (bytes > bytesBefore) {
@@ -165,10 +165,10 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private Map<MqttSession, SubscriptionMatch> matches(ApplicationMessage message) {
         Map<MqttSession, SubscriptionMatch> matches = new LinkedHashMap<>(2);
         subscriptions.match(message.topic(), subscriber -> {
-            MqttSession mqttSession = subscriber.session();
-            boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(mqttSession.clientId());
-            if (!isEcho && isPermitted(mqttSession, message)) {
-                matches.computeIfAbsent(mqttSession, missing -> new SubscriptionMatch())
+            MqttSession session = subscriber.session();
+            boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(session.clientId());
+            if (!isEcho && isPermitted(session, message)) {
+                matches.computeIfAbsent(session, missing -> new SubscriptionMatch())
                         .add(subscriber.options());
             }
         });
@@ -180,10 +180,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
      * the queues: those that {@link Outbox} would refuse to deliver, and those that were sent before the user was
      * granted permission.
      */
-    private boolean isPermitted(MqttSession mqttSession, ApplicationMessage message) {
-        return mqttSession
-                .principal()
-                .mayReceivePublished(message.brokerTopic(), message.topic(), mqttSession.clientId());
+    private boolean isPermitted(MqttSession session, ApplicationMessage message) {
+        return session.principal().mayReceivePublished(message.brokerTopic(), message.topic(), session.clientId());
     }
 
     /**
@@ -198,25 +196,25 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
             List<QueuedReference> all,
             int begin,
             Runnable next) {
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
+        AtomicBatch batch = pubSub.state().newBatch();
         if (!forParked.isEmpty()) {
-            atomicBatch.createQueue(ParkedReference.TOPIC);
+            batch.createQueue(ParkedReference.TOPIC);
         }
         for (KeyedReference keyed : forParked) {
-            LongSupplier unused = atomicBatch.enqueue(ParkedReference.TOPIC, keyed.reference.encode(), keyed.keys);
+            batch.enqueue(ParkedReference.TOPIC, keyed.reference.encode(), keyed.keys);
         }
         List<LongSupplier> stored = new ArrayList<>();
-        while (begin + stored.size() < all.size() && atomicBatch.bytes() < BATCH_BYTES_MAX) {
+        while (begin + stored.size() < all.size() && batch.bytes() < BATCH_BYTES_MAX) {
             QueuedReference reference = all.get(begin + stored.size());
-            stored.add(atomicBatch.enqueue(
+            stored.add(batch.enqueue(
                     Objects.requireNonNull(reference.session.queue()).topic(), reference.delivery.encode()));
         }
         int end = begin + stored.size();
         List<QueuedReference> references = all.subList(begin, end);
         if (end == all.size()) {
-            from.checkpointAfter(last, atomicBatch);
+            from.checkpointAfter(last, batch);
         }
-        pubSub.state().store(atomicBatch, new Callback<>() {
+        pubSub.state().store(batch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch committed) {
                 forParked.forEach(keyed -> parked.get().onStored(keyed.reference));

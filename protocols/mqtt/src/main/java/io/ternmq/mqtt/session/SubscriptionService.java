@@ -39,12 +39,12 @@ public final class SubscriptionService {
 
     private final SessionContext context;
     private final PubSub pubSub;
-    private final MqttSessions mqttSessions;
+    private final MqttSessions sessions;
 
-    public SubscriptionService(MqttSessions mqttSessions) {
-        this.context = mqttSessions.context();
+    public SubscriptionService(MqttSessions sessions) {
+        this.context = sessions.context();
         this.pubSub = context.pubSub();
-        this.mqttSessions = mqttSessions;
+        this.sessions = sessions;
     }
 
     /**
@@ -52,11 +52,8 @@ public final class SubscriptionService {
      *
      * @param callback receives one string per filter: empty if granted, or else the limit that was exceeded
      */
-    public void subscribe(MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback) {
-        awaitTail(
-                mqttSessions.tailers().catchingUp(),
-                TAIL_WAITS_MAX,
-                () -> subscribe(mqttSession, all, callback, WAITS_MAX));
+    public void subscribe(MqttSession session, List<SubscriptionRequest> all, Callback<List<String>> callback) {
+        awaitTail(sessions.tailers().catchingUp(), TAIL_WAITS_MAX, () -> subscribe(session, all, callback, WAITS_MAX));
     }
 
     /**
@@ -72,33 +69,33 @@ public final class SubscriptionService {
     }
 
     private void subscribe(
-            MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
-        if (!mqttSessions.isActive(mqttSession)) {
+            MqttSession session, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
+        if (!sessions.isActive(session)) {
             callback.onUnknown("the session has ended");
-        } else if (mqttSessions.tailers().isReady()
+        } else if (sessions.tailers().isReady()
                 && (waitsLeft == 0 || !pubSub.publisher().isLoading())) {
-            new Request(mqttSession, callback).start(all);
+            new Request(session, callback).start(all);
         } else if (waitsLeft == 0) {
             callback.onRejected(new RejectedException(
                     ErrorCode.BUSY, "this node has not opened all shards yet; try again in a moment"));
         } else {
-            pubSub.later(WAIT_MS, () -> subscribe(mqttSession, all, callback, waitsLeft - 1));
+            pubSub.later(WAIT_MS, () -> subscribe(session, all, callback, waitsLeft - 1));
         }
     }
 
     /** Removes subscriptions. The result says, for each filter in order, whether it existed. */
-    public void unsubscribe(MqttSession mqttSession, List<String> filters, Callback<List<Boolean>> callback) {
+    public void unsubscribe(MqttSession session, List<String> filters, Callback<List<Boolean>> callback) {
         List<Boolean> existed = new ArrayList<>();
         for (String filter : filters) {
-            Subscriber before = mqttSession.subscribers().remove(filter);
+            Subscriber before = session.subscribers().remove(filter);
             existed.add(before != null);
             if (before != null) {
-                mqttSessions.unregister(before);
+                sessions.unregister(before);
             }
         }
-        AtomicBatch atomicBatch = pubSub.state().newBatch();
-        mqttSessions.putRow(mqttSession, atomicBatch);
-        mqttSessions.store(atomicBatch, callback.after(stored -> callback.onSuccess(existed)));
+        AtomicBatch batch = pubSub.state().newBatch();
+        sessions.putRow(session, batch);
+        sessions.store(batch, callback.after(stored -> callback.onSuccess(existed)));
     }
 
     private static Predicate<String> mayReceive(Principal user, String clientId) {
@@ -108,7 +105,7 @@ public final class SubscriptionService {
 
     /** The state of one SUBSCRIBE packet until its response. */
     private final class Request implements Callback<AtomicBatch> {
-        private final MqttSession mqttSession;
+        private final MqttSession session;
         private final Callback<List<String>> callback;
         private final Charge rowReserve = context.account().newCharge(MemoryUse.METADATA);
         private final Charge retainedReserve = context.account().newCharge(MemoryUse.DELIVERIES);
@@ -120,19 +117,19 @@ public final class SubscriptionService {
         private long filterChars;
         private boolean hasReplaced;
 
-        Request(MqttSession mqttSession, Callback<List<String>> callback) {
-            this.mqttSession = mqttSession;
+        Request(MqttSession session, Callback<List<String>> callback) {
+            this.session = session;
             this.callback = callback;
-            this.filterChars = mqttSession.subscribers().keySet().stream()
+            this.filterChars = session.subscribers().keySet().stream()
                     .mapToLong(String::length)
                     .sum();
         }
 
         void start(List<SubscriptionRequest> all) {
-            mqttSession.beginRequest();
+            session.beginRequest();
             for (SubscriptionRequest requested : all) {
-                if (!mqttSessions.isActive(
-                        mqttSession)) { // The client was too slow for its retained messages and was disconnected.
+                if (!sessions.isActive(
+                        session)) { // The client was too slow for its retained messages and was disconnected.
                     onUnknown("the session has ended");
                     return;
                 }
@@ -140,16 +137,16 @@ public final class SubscriptionService {
                     add(requested);
                     rejections.add("");
                 } catch (RejectedException rejection) {
-                    rejections.add(
-                            rejection.detail().intern()); // One packet can produce thousands of identical strings.
+                    // One packet can produce thousands of identical strings.
+                    rejections.add(rejection.detail().intern());
                 }
             }
-            mqttSessions.store(groups, after(stored -> storeSession()));
+            sessions.store(groups, after(stored -> storeSession()));
         }
 
         private void add(SubscriptionRequest requested) {
-            Subscriber before = mqttSession.subscribers().get(requested.filter());
-            Subscriber subscriber = new Subscriber(mqttSession, requested.options());
+            Subscriber before = session.subscribers().get(requested.filter());
+            Subscriber subscriber = new Subscriber(session, requested.options());
             if (before == null) {
                 admit(subscriber);
             }
@@ -161,16 +158,16 @@ public final class SubscriptionService {
             if (subscriber.isShared()) {
                 startGroup(subscriber);
             } else {
-                mqttSessions.tailers().addFilter(subscriber.filter(), mqttSession.isPersistent());
+                sessions.tailers().addFilter(subscriber.filter(), session.isPersistent());
             }
-            mqttSession.subscribers().put(requested.filter(), subscriber);
-            mqttSessions.subscriptions().add(subscriber);
+            session.subscribers().put(requested.filter(), subscriber);
+            sessions.subscriptions().add(subscriber);
             if (before == null) {
                 added.add(subscriber);
                 filterChars += requested.filter().length();
             } else {
                 hasReplaced = true;
-                mqttSessions.unregister(before);
+                sessions.unregister(before);
             }
             if (wantsRetained) {
                 deliverRetained(subscriber.options());
@@ -179,7 +176,7 @@ public final class SubscriptionService {
 
         private void admit(Subscriber subscriber) {
             String filter = subscriber.options().filter();
-            if (mqttSession.subscribers().size() >= context.limits().subscriptionsMax()) {
+            if (session.subscribers().size() >= context.limits().subscriptionsMax()) {
                 throw context.limitReached(
                         "subscriptions of one client", context.limits().subscriptionsMax(), "mqtt.subscriptions-max");
             }
@@ -189,13 +186,12 @@ public final class SubscriptionService {
                         context.limits().filterCharsMax(),
                         "mqtt.filters-length-max");
             }
-            long storedBytes = (mqttSession.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
+            long storedBytes = (session.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);
-            MemoryUse use = Subscriptions.useOf(mqttSession);
+            MemoryUse use = Subscriptions.useOf(session);
             if (!context.account()
                     .hasCapacity(
-                            use,
-                            Subscriptions.heapBytesMax(subscriber) + (mqttSession.isPersistent() ? storedBytes : 0))) {
+                            use, Subscriptions.heapBytesMax(subscriber) + (session.isPersistent() ? storedBytes : 0))) {
                 throw RejectedException.overBudget(context.account(), use);
             }
             if (!rowReserve.tryAdd(storedBytes)) {
@@ -218,38 +214,36 @@ public final class SubscriptionService {
         private void startGroup(Subscriber subscriber) {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
             shared.put(subscriber.options().filter(), subscriber);
-            if (!mqttSessions.subscriptions().hasMembers(filter.group())) {
-                mqttSessions.tailers().startGroupAtEnd(groups, filter.group(), filter.topic(pubSub.mapping()));
+            if (!sessions.subscriptions().hasMembers(filter.group())) {
+                sessions.tailers().startGroupAtEnd(groups, filter.group(), filter.topic(pubSub.mapping()));
             }
         }
 
         private void deliverRetained(MqttSessionStore.Options options) {
-            Principal user = mqttSession.principal();
-            String clientId = mqttSession.clientId();
-            RetainedMatches matches = new RetainedMatches(mqttSessions.retained(), options, mayReceive(user, clientId));
+            Principal user = session.principal();
+            String clientId = session.clientId();
+            RetainedMatches matches = new RetainedMatches(sessions.retained(), options, mayReceive(user, clientId));
             if (matches.isEmpty()) {
                 return;
             }
-            if (mqttSession.isPersistent() && options.qos() > 0) {
+            if (session.isPersistent() && options.qos() > 0) {
                 queuedMatches.add(matches);
             } else {
-                mqttSession.deliver(MqttDelivery.placeholder(matches), pubSub.nowMs());
+                session.deliver(MqttDelivery.placeholder(matches), pubSub.nowMs());
             }
         }
 
         private void storeSession() {
-            if (!mqttSession.isPersistent()) {
+            if (!session.isPersistent()) {
                 joinGroups();
                 return;
             }
             Map<MqttDelivery, LongSupplier> references = new LinkedHashMap<>();
-            mqttSessions
-                    .tailers()
+            sessions.tailers()
                     .persistOffsets(
-                            atomicBatch -> {
-                                mqttSessions.putRow(
-                                        mqttSession, hasReplaced ? Integer.MAX_VALUE : added.size(), atomicBatch);
-                                addReferences(atomicBatch, references);
+                            batch -> {
+                                sessions.putRow(session, hasReplaced ? Integer.MAX_VALUE : added.size(), batch);
+                                addReferences(batch, references);
                             },
                             after(stored -> {
                                 added.clear(); // The subscriptions are persisted and must no longer be rolled back.
@@ -258,8 +252,8 @@ public final class SubscriptionService {
         }
 
         /** Adds references to the next retained messages to the batch; only a few while memory is short. */
-        private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, LongSupplier> references) {
-            String queue = Objects.requireNonNull(mqttSession.queue()).topic();
+        private void addReferences(AtomicBatch batch, Map<MqttDelivery, LongSupplier> references) {
+            String queue = Objects.requireNonNull(session.queue()).topic();
             int countMax = context.account()
                             .hasCapacity(MemoryUse.DELIVERIES, (long) REFERENCE_HEAP_BYTES * REFERENCES_PER_BATCH)
                     ? REFERENCES_PER_BATCH
@@ -269,8 +263,8 @@ public final class SubscriptionService {
                     && slices < RetainedMatches.SLICES_PER_POLL
                     && !queuedMatches.isEmpty()) {
                 RetainedMatches matches = queuedMatches.element();
-                for (MqttDelivery mqttDelivery : matches.poll(countMax - references.size())) {
-                    references.put(mqttDelivery, atomicBatch.enqueue(queue, mqttDelivery.encode()));
+                for (MqttDelivery delivery : matches.poll(countMax - references.size())) {
+                    references.put(delivery, batch.enqueue(queue, delivery.encode()));
                 }
                 slices += matches.sliceCount();
                 if (!matches.isEmpty()) {
@@ -282,12 +276,12 @@ public final class SubscriptionService {
         }
 
         private void onReferencesStored(Map<MqttDelivery, LongSupplier> references) {
-            references.forEach((mqttDelivery, reference) -> {
+            references.forEach((delivery, reference) -> {
                 if (reference.getAsLong() >= 0) {
-                    mqttSession.stored(mqttDelivery.at(reference.getAsLong()));
+                    session.stored(delivery.at(reference.getAsLong()));
                 }
             });
-            if (queuedMatches.isEmpty() || !mqttSessions.isActive(mqttSession)) {
+            if (queuedMatches.isEmpty() || !sessions.isActive(session)) {
                 joinGroups();
             } else {
                 pubSub.later(0, this::storeReferences);
@@ -295,16 +289,16 @@ public final class SubscriptionService {
         }
 
         private void storeReferences() {
-            AtomicBatch atomicBatch = pubSub.state().newBatch();
+            AtomicBatch batch = pubSub.state().newBatch();
             Map<MqttDelivery, LongSupplier> nextReferences = new LinkedHashMap<>();
-            addReferences(atomicBatch, nextReferences);
-            mqttSessions.store(atomicBatch, after(stored -> onReferencesStored(nextReferences)));
+            addReferences(batch, nextReferences);
+            sessions.store(batch, after(stored -> onReferencesStored(nextReferences)));
         }
 
         private void joinGroups() {
             for (Subscriber subscriber : shared.values()) {
-                if (mqttSession.subscribers().get(subscriber.options().filter()) == subscriber) {
-                    mqttSession.joinShared(subscriber);
+                if (session.subscribers().get(subscriber.options().filter()) == subscriber) {
+                    session.joinShared(subscriber);
                 }
             }
             onSuccess(groups);
@@ -320,11 +314,11 @@ public final class SubscriptionService {
         @Override
         public void onRejected(RejectedException rejection) {
             for (Subscriber subscriber : added) {
-                Subscriber current = mqttSessions.isActive(mqttSession)
-                        ? mqttSession.subscribers().remove(subscriber.options().filter())
+                Subscriber current = sessions.isActive(session)
+                        ? session.subscribers().remove(subscriber.options().filter())
                         : null;
                 if (current != null) {
-                    mqttSessions.unregister(current);
+                    sessions.unregister(current);
                 }
             }
             release();
@@ -338,7 +332,7 @@ public final class SubscriptionService {
         }
 
         private void release() {
-            mqttSession.endRequest();
+            session.endRequest();
             rowReserve.resize(0);
             retainedReserve.resize(0);
         }

@@ -46,8 +46,8 @@ final class Subscriptions {
         this.transitory = new Kind(memory.newCharge(MemoryUse.SUBSCRIPTIONS));
     }
 
-    static MemoryUse useOf(MqttSession mqttSession) {
-        return mqttSession.isPersistent() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
+    static MemoryUse useOf(MqttSession session) {
+        return session.isPersistent() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
     }
 
     /** Returns an upper bound of the memory charged for adding the subscription. */
