@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.crypto.Mac;
@@ -245,6 +246,24 @@ class AccessControlTest {
                 () -> ask(adminService -> adminService.keyValues().list(SettingKey.ACCOUNTS)));
         assertThat(ask(adminService -> adminService.accounts().list()).toString())
                 .doesNotContain("secret=");
+    }
+
+    /** The broker parses these values when it starts, so a malformed one would keep it from starting. */
+    @Test
+    void theBrokersOwnStateCanBeReadButNotChanged() {
+        for (String namespace : List.of("TERN_TIME", "TERN_SHARDS", "TERN_LANES", "TERN_QUEUE_LOCKS")) {
+            assertRefused(
+                    ErrorCode.NOT_PERMITTED,
+                    () -> ask(adminService -> {
+                        adminService.keyValues().put(namespace, "unseen", "1 x y");
+                        return true;
+                    }));
+            assertRefused(
+                    ErrorCode.NOT_PERMITTED,
+                    () -> ask(adminService -> adminService.keyValues().remove(namespace, "unseen")));
+            Map<String, String> values = ask(adminService -> adminService.keyValues().list(namespace));
+            assertThat(values).doesNotContainValue("1 x y");
+        }
     }
 
     private static TopicAdmin.Change change() {

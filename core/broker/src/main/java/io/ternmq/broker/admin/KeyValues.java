@@ -7,6 +7,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -14,6 +15,9 @@ import java.util.TreeMap;
  * rejected because they may hold secrets. Admin threads only.
  */
 public final class KeyValues implements KeyValueAdmin {
+    /** Broker state that may be read. The broker parses these values at startup, so only it may write them. */
+    private static final Set<String> READ_ONLY = Set.of("TERN_LANES", "TERN_QUEUE_LOCKS", "TERN_SHARDS", "TERN_TIME");
+
     private final ShardAccess shard;
 
     KeyValues(ShardAccess shard) {
@@ -40,14 +44,22 @@ public final class KeyValues implements KeyValueAdmin {
 
     @Override
     public void put(String namespace, String key, String value) {
-        rejectInternal(namespace);
+        requireWritable(namespace);
         shard.<String>execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
     }
 
     @Override
     public boolean remove(String namespace, String key) {
-        rejectInternal(namespace);
+        requireWritable(namespace);
         return shard.execute(outcome -> StateCommands.deleteSetting(new SettingKey(namespace, key), outcome));
+    }
+
+    private static void requireWritable(String namespace) {
+        rejectInternal(namespace);
+        if (READ_ONLY.contains(namespace)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED, "namespace: " + namespace + " (expected: one that is not read-only)");
+        }
     }
 
     private static void rejectInternal(String namespace) {
