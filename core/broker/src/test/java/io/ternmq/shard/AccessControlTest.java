@@ -261,7 +261,8 @@ class AccessControlTest {
             assertRefused(
                     ErrorCode.NOT_PERMITTED,
                     () -> ask(adminService -> adminService.keyValues().remove(namespace, "unseen")));
-            Map<String, String> values = ask(adminService -> adminService.keyValues().list(namespace));
+            Map<String, String> values =
+                    ask(adminService -> adminService.keyValues().list(namespace));
             assertThat(values).doesNotContainValue("1 x y");
         }
     }

@@ -8,7 +8,6 @@ import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.SettingPut;
 import java.util.Map;
 import java.util.function.BiConsumer;

@@ -8,7 +8,6 @@ import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.message.TagHash;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;

@@ -5,7 +5,6 @@ import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.TransactionEnd;
 import java.time.Instant;

@@ -12,7 +12,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommands;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

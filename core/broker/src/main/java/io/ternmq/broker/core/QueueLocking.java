@@ -9,7 +9,6 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;

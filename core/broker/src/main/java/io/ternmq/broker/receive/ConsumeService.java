@@ -2,7 +2,6 @@ package io.ternmq.broker.receive;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.core.IgnoredOutcome;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;

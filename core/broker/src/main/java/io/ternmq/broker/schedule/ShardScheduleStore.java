@@ -14,7 +14,6 @@ import io.ternmq.schedule.ScheduleDefinition;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 import java.util.HashMap;

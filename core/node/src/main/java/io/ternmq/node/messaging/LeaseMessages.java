@@ -1,6 +1,5 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.core.IgnoredOutcome;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;

@@ -1,7 +1,7 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.limit.Rate;
-import org.jspecify.annotations.Nullable;
+
 /**
  * A group's delivery rate limits, read from its attributes.
  *

@@ -1,6 +1,5 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.Objects;
 import java.util.function.Function;

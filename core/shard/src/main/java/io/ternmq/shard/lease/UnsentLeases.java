@@ -3,7 +3,6 @@ package io.ternmq.shard.lease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.QueueRef;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import java.util.List;

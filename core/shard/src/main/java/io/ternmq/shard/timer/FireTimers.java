@@ -1,13 +1,10 @@
 package io.ternmq.shard.timer;
 
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.copy.DueDelivery;
-import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.TimersFired;
 import io.ternmq.shard.record.TimersFired.TopicCount;
 import java.util.List;

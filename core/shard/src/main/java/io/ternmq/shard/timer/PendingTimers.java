@@ -4,7 +4,6 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;

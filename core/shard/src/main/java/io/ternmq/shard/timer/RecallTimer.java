@@ -7,7 +7,6 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
