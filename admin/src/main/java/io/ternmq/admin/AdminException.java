@@ -1,5 +1,8 @@
 package io.ternmq.admin;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /** A rejected admin operation. This is an expected result, so it has no stack trace. */
 public final class AdminException extends RuntimeException {
     /** The error code used when an operation needs a shard that has no reachable leader. */
@@ -50,6 +53,18 @@ public final class AdminException extends RuntimeException {
     /** Rejects an operation that needs a {@link Capability} which the engine lacks. */
     public static AdminException unsupported(String detail) {
         return new AdminException(Kind.INVALID, "unsupported", detail);
+    }
+
+    /** Returns the result of a lookup; empty if it is rejected with {@link Kind#NOT_FOUND}. */
+    public static <T> Optional<T> ifFound(Supplier<T> lookup) {
+        try {
+            return Optional.of(lookup.get());
+        } catch (AdminException rejection) {
+            if (rejection.kind != Kind.NOT_FOUND) {
+                throw rejection;
+            }
+            return Optional.empty();
+        }
     }
 
     public Kind kind() {

@@ -88,11 +88,7 @@ final class BodyReader {
 
     private void checkLength(long bytes) {
         if (bytes > bytesMax) {
-            throw new ProblemException(Problem.of(
-                    413,
-                    "too-large",
-                    "The request is too large",
-                    "body: more than " + bytesMax + " bytes (expected: at most that size)"));
+            throw ProblemException.tooLarge("body: more than " + bytesMax + " bytes (expected: at most that size)");
         }
     }
 
@@ -132,15 +128,11 @@ final class BodyReader {
     private void allocate(int capacity) {
         body = Arrays.copyOf(body, capacity);
         if (capacity > REQUEST_BYTES && timer == NO_TIMER) {
-            timer = context.vertx()
-                    .setTimer(
-                            UPLOAD_MS_MAX,
-                            fired -> reject(Problem.of(
-                                    408,
-                                    "timeout",
-                                    "The request took too long",
-                                    "body: " + length + " bytes after " + UPLOAD_MS_MAX
-                                            + " ms (expected: the complete body)")));
+            timer = context.vertx().setTimer(UPLOAD_MS_MAX, fired -> {
+                String detail =
+                        "body: " + length + " bytes after " + UPLOAD_MS_MAX + " ms (expected: the complete body)";
+                reject(Problem.of(408, "timeout", "The request took too long", detail));
+            });
             context.addEndHandler(ended -> release());
         }
     }

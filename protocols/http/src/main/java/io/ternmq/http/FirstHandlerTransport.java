@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * detect the HTTP version.
  */
 final class FirstHandlerTransport extends NioTransport implements Transport {
-    private final Acceptor acceptor;
+    private final HttpGate gate;
+    private final Predicate<Channel> admission;
+    private final Function<Channel, ChannelHandler> handlers;
 
     /**
      * @param gate is asked first, and may divert a new connection to another node
@@ -27,7 +29,9 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
      * @param handlers creates the first handler of a connection
      */
     FirstHandlerTransport(HttpGate gate, Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
-        this.acceptor = new Acceptor(gate, admission, handlers);
+        this.gate = gate;
+        this.admission = admission;
+        this.handlers = handlers;
     }
 
     @Override
@@ -53,22 +57,12 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
     @Override
     public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap bootstrap) {
         super.configure(options, isDomainSocket, bootstrap);
-        bootstrap.handler(acceptor);
+        bootstrap.handler(new Acceptor());
     }
 
     /** Intercepts new connections before Vert.x sees them. */
     @Sharable
-    private static final class Acceptor extends ChannelInboundHandlerAdapter {
-        private final HttpGate gate;
-        private final Predicate<Channel> admission;
-        private final Function<Channel, ChannelHandler> handlers;
-
-        Acceptor(HttpGate gate, Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
-            this.gate = gate;
-            this.admission = admission;
-            this.handlers = handlers;
-        }
-
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel connection = (Channel) message;

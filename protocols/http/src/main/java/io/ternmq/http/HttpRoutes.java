@@ -22,12 +22,13 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
@@ -53,20 +54,13 @@ final class HttpRoutes {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
                     + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-    // Pre-encoded, because every response has them.
-    private static final CharSequence X_CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
-    private static final CharSequence X_CONTENT_TYPE_OPTIONS_VALUE = HttpHeaders.createOptimized("nosniff");
-    private static final CharSequence X_FRAME_OPTIONS = HttpHeaders.createOptimized("X-Frame-Options");
-    private static final CharSequence X_FRAME_OPTIONS_VALUE = HttpHeaders.createOptimized("DENY");
-    private static final CharSequence REFERRER_POLICY = HttpHeaders.createOptimized("Referrer-Policy");
-    private static final CharSequence REFERRER_POLICY_VALUE = HttpHeaders.createOptimized("same-origin");
-    private static final CharSequence CROSS_ORIGIN_RESOURCE_POLICY =
-            HttpHeaders.createOptimized("Cross-Origin-Resource-Policy");
-    private static final CharSequence CROSS_ORIGIN_RESOURCE_POLICY_VALUE = HttpHeaders.createOptimized("same-origin");
-    private static final CharSequence CONTENT_SECURITY_POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
-    private static final CharSequence CONTENT_SECURITY_POLICY_VALUE = HttpHeaders.createOptimized(PAGE_POLICY);
-    private static final CharSequence CACHE_CONTROL = HttpHeaders.createOptimized("Cache-Control");
-    private static final CharSequence CACHE_CONTROL_VALUE = HttpHeaders.createOptimized("no-store");
+    private static final Map<CharSequence, CharSequence> COMMON_HEADERS =
+            encoded(Map.of("X-Content-Type-Options", "nosniff", "Cache-Control", "no-store"));
+    private static final Map<CharSequence, CharSequence> PAGE_HEADERS = encoded(Map.of(
+            "X-Frame-Options", "DENY",
+            "Referrer-Policy", "same-origin",
+            "Cross-Origin-Resource-Policy", "same-origin",
+            "Content-Security-Policy", PAGE_POLICY));
 
     /** Maximum body size for operations that need no authentication, such as login. */
     private static final int ANONYMOUS_BODY_BYTES_MAX = 16 * 1024;
@@ -75,7 +69,7 @@ final class HttpRoutes {
 
     private final Access access;
     private final AdminRequests admin;
-    private final HttpCallers httpCallers;
+    private final HttpCallers callers;
     private final PageRoute pages;
     private final HttpMemory clientMemory;
 
@@ -91,10 +85,10 @@ final class HttpRoutes {
     record Access(CrossSiteFilter guard, HttpAuthenticator authenticator, TrustedProxies proxies) {}
 
     /** @param pages served without authentication */
-    HttpRoutes(Access access, AdminRequests admin, HttpCallers httpCallers, PageRoute pages, HttpMemory clientMemory) {
+    HttpRoutes(Access access, AdminRequests admin, HttpCallers callers, PageRoute pages, HttpMemory clientMemory) {
         this.access = access;
         this.admin = admin;
-        this.httpCallers = httpCallers;
+        this.callers = callers;
         this.pages = pages;
         this.clientMemory = clientMemory;
     }
@@ -112,28 +106,26 @@ final class HttpRoutes {
         }
         router.route().handler(pages::handle);
         router.route().handler(context -> rejectUnrouted(context, operations));
-        router.errorHandler(
-                400,
-                context -> problem(
-                        context,
-                        Problem.of(
-                                400,
-                                "invalid",
-                                "Invalid request",
-                                "path: " + context.request().uri() + " (expected: valid URL encoding)")));
+        router.errorHandler(400, context -> {
+            String detail = "path: " + context.request().uri() + " (expected: valid URL encoding)";
+            problem(context, Problem.of(400, "invalid", "Invalid request", detail));
+        });
         return router;
+    }
+
+    /** Encodes headers once, because every response has them. */
+    private static Map<CharSequence, CharSequence> encoded(Map<String, String> headers) {
+        Map<CharSequence, CharSequence> encoded = new HashMap<>();
+        headers.forEach(
+                (name, value) -> encoded.put(HttpHeaders.createOptimized(name), HttpHeaders.createOptimized(value)));
+        return encoded;
     }
 
     private void protect(RoutingContext context) {
         HttpServerRequest request = context.request();
-        HttpServerResponse response = context.response()
-                .putHeader(X_CONTENT_TYPE_OPTIONS, X_CONTENT_TYPE_OPTIONS_VALUE)
-                .putHeader(CACHE_CONTROL, CACHE_CONTROL_VALUE);
+        COMMON_HEADERS.forEach(context.response()::putHeader);
         if (!request.method().equals(HttpMethod.POST)) { // POST responses are never rendered as pages
-            response.putHeader(X_FRAME_OPTIONS, X_FRAME_OPTIONS_VALUE)
-                    .putHeader(REFERRER_POLICY, REFERRER_POLICY_VALUE)
-                    .putHeader(CROSS_ORIGIN_RESOURCE_POLICY, CROSS_ORIGIN_RESOURCE_POLICY_VALUE)
-                    .putHeader(CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY_VALUE);
+            PAGE_HEADERS.forEach(context.response()::putHeader);
         }
         try {
             var unused = context.queryParams();
@@ -197,7 +189,7 @@ final class HttpRoutes {
             HttpMemory.Reservation memory = clientMemory.newReservation();
             context.addEndHandler(ended -> memory.close());
             Consumer<byte[]> run = body -> {
-                Caller client = httpCallers.of(context, caller, origin.address());
+                Caller client = callers.of(context, caller, origin.address());
                 new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory))
                         .run();
             };
@@ -216,11 +208,7 @@ final class HttpRoutes {
     }
 
     static void problem(RoutingContext context, Problem problem) {
-        HttpServerResponse response = context.response();
-        problem.putHeaders(response);
-        response.setStatusCode(problem.status()).putHeader("Content-Type", Problem.MEDIA_TYPE);
-        // Only HTTP/1 omits the body of a HEAD response automatically.
-        var unused =
-                context.request().method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(problem));
+        problem.putHeaders(context.response());
+        Json.respond(context.request(), problem.status(), Problem.MEDIA_TYPE, problem);
     }
 }

@@ -37,7 +37,6 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
 import io.ternmq.http.messaging.NodeMessaging;
@@ -265,9 +264,8 @@ public final class HttpServer implements AutoCloseable {
         }
         all.add(Operation.get(HttpCall.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
                 .responds(
-                        ResponseSchema.of(Object.class),
-                        httpCall -> httpCall.json(
-                                OpenApi.document(settings.identity().version(), documentedOperations))));
+                        Object.class,
+                        call -> call.json(OpenApi.document(settings.identity().version(), documentedOperations))));
         return all;
     }
 
@@ -334,16 +332,11 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private boolean tryAccept(Channel connection) {
-        MemoryAccount memory = backend.memory();
-        if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+        if (!tryCharge(connection, CONNECTION_BYTES)) {
             return false;
         }
         connections.add(connection);
-        connection.closeFuture().addListener(closed -> {
-            connections.remove(connection);
-            memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES);
-        });
+        connection.closeFuture().addListener(closed -> connections.remove(connection));
         return true;
     }
 
@@ -351,19 +344,17 @@ public final class HttpServer implements AutoCloseable {
     private ChannelHandler firstHandler(Channel connection) {
         boolean isLoopback = connection.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
-        return tls.newHandler(isLoopback, this::admitTls);
+        return tls.newHandler(isLoopback, secure -> tryCharge(secure, TlsDetector.CONNECTION_BYTES));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
-    private boolean admitTls(Channel connection) {
+    private boolean tryCharge(Channel connection, int bytes) {
         MemoryAccount memory = backend.memory();
-        if (!memory.tryCharge(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES)) {
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, bytes)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
         }
-        connection
-                .closeFuture()
-                .addListener(closed -> memory.release(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES));
+        connection.closeFuture().addListener(closed -> memory.release(MemoryUse.CONNECTIONS, bytes));
         return true;
     }
 

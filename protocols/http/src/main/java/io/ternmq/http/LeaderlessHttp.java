@@ -5,9 +5,7 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.Set;
 
@@ -24,21 +22,13 @@ final class LeaderlessHttp {
     static void respond(HttpServerRequest request) {
         boolean isFromShard = request.headers().contains(HttpRoutes.LEGACY_SHARD_HEADER);
         if (!isFromShard && LIVE.equals(request.path())) {
-            write(request, 200, "application/json", new Health(Status.UP, List.of()));
+            Json.respond(request, 200, "application/json", new Health(Status.UP, List.of()));
         } else if (!isFromShard && request.path() != null && HEALTH.contains(request.path())) {
-            write(request, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
+            Json.respond(request, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
         } else {
             int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
-            write(
-                    request,
-                    status,
-                    Problem.MEDIA_TYPE,
-                    Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER));
+            Problem problem = Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER);
+            Json.respond(request, status, Problem.MEDIA_TYPE, problem);
         }
-    }
-
-    private static void write(HttpServerRequest request, int status, String type, Object body) {
-        HttpServerResponse response = request.response().setStatusCode(status).putHeader("Content-Type", type);
-        var unused = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(body));
     }
 }

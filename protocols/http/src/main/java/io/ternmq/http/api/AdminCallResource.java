@@ -2,7 +2,6 @@ package io.ternmq.http.api;
 
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
@@ -36,8 +35,7 @@ public final class AdminCallResource {
         try {
             call = ClientAdminCall.parse(httpCall.bodyBytes());
         } catch (IllegalArgumentException malformed) {
-            throw new ProblemException(
-                    Problem.invalidValue("body", String.valueOf(malformed.getMessage()), "an encoded call"));
+            throw ProblemException.invalid("body", String.valueOf(malformed.getMessage()), "an encoded call");
         }
         httpCall.respondBytes(BINARY, LARGE_AREAS.contains(call.operation().split("\\.", 2)[0]), call::execute);
     }

@@ -1,14 +1,16 @@
 package io.ternmq.http.api;
 
-import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.AlertAdmin.ActiveAlert;
+import io.ternmq.admin.AlertAdmin.ChannelChange;
+import io.ternmq.admin.AlertAdmin.ChannelStatus;
+import io.ternmq.admin.AlertAdmin.Silence;
+import io.ternmq.admin.AlertAdmin.TestResult;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Reading;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.util.List;
@@ -61,13 +63,11 @@ public final class AlertResource {
         }
 
         AlertRule rule(String ruleName) {
-            if (watch == null) {
-                throw new ProblemException(Problem.invalidValue("watch", "missing", "a metric such as no-consumer"));
-            }
+            AlertMetric metric = Problem.require("watch", watch, "a metric such as no-consumer");
             return new AlertRule(
                     ruleName,
-                    watch,
-                    Objects.requireNonNullElse(above, watch.defaultThreshold()),
+                    metric,
+                    Objects.requireNonNullElse(above, metric.defaultThreshold()),
                     Objects.requireNonNullElse(of, List.of()),
                     Objects.requireNonNullElse(except, List.of()),
                     parseMs("lasting", lasting, 0),
@@ -95,96 +95,83 @@ public final class AlertResource {
                 Operation.get(
                                 ALERTS + "/reading",
                                 "Returns this server's current sample of the metrics that alert rules evaluate.")
-                        .responds(
-                                ResponseSchema.of(Reading.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.monitor().reading(Set.of(AlertMetric.values())))),
+                        .returns(Reading.class, (call, admin) -> admin.monitor().reading(Set.of(AlertMetric.values()))),
                 Operation.get(ALERTS, "Lists active alerts, oldest first.")
-                        .responds(
-                                ResponseSchema.list(AlertAdmin.ActiveAlert.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.alerts().active())),
+                        .returnsList(
+                                ActiveAlert.class,
+                                (call, admin) -> admin.alerts().active()),
                 Operation.get(ALERTS + "/rules", "Lists alert rules, including the built-in ones.")
-                        .responds(
-                                ResponseSchema.list(RuleJson.class),
-                                httpCall -> httpCall.respondList(admin -> admin.alerts().rules().stream()
+                        .returnsList(
+                                RuleJson.class,
+                                (call, admin) -> admin.alerts().rules().stream()
                                         .map(RuleJson::of)
-                                        .toList())),
+                                        .toList()),
                 Operation.get(RULE, "Shows a rule.")
-                        .responds(
-                                ResponseSchema.of(RuleJson.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> RuleJson.of(admin.alerts().rule(httpCall.path("rule"))))),
+                        .returns(
+                                RuleJson.class,
+                                (call, admin) -> RuleJson.of(admin.alerts().rule(call.path("rule")))),
                 Operation.put(RULE, "Creates or replaces a rule.")
                         .accepts(RuleJson.class)
                         .audited()
-                        .responds(ResponseSchema.of(RuleJson.class), httpCall -> {
-                            AlertRule rule = httpCall.body(RuleJson.class).rule(httpCall.path("rule"));
-                            httpCall.respond(admin -> {
-                                httpCall.checkCreateOnly(() -> admin.alerts().rule(rule.name()));
+                        .responds(RuleJson.class, call -> {
+                            AlertRule rule = call.body(RuleJson.class).rule(call.path("rule"));
+                            call.respond(admin -> {
+                                call.checkCreateOnly(() -> admin.alerts().rule(rule.name()));
                                 return RuleJson.of(admin.alerts().putRule(rule));
                             });
                         }),
                 Operation.delete(RULE, "Deletes a rule; a built-in rule is reset to its defaults.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(RuleJson.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> RuleJson.of(admin.alerts().deleteRule(httpCall.path("rule"))))),
+                        .returns(
+                                RuleJson.class,
+                                (call, admin) -> RuleJson.of(admin.alerts().deleteRule(call.path("rule")))),
                 Operation.get(ALERTS + "/channels", "Lists notification channels, without their secrets.")
-                        .responds(
-                                ResponseSchema.list(AlertAdmin.ChannelStatus.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.alerts().channels())),
+                        .returnsList(
+                                ChannelStatus.class,
+                                (call, admin) -> admin.alerts().channels()),
                 Operation.get(CHANNEL, "Shows a channel without its secrets.")
                         .responds(
-                                ResponseSchema.of(AlertAdmin.ChannelStatus.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.alerts().channel(httpCall.path("channel")))),
+                                ChannelStatus.class,
+                                call -> call.respond(admin -> admin.alerts().channel(call.path("channel")))),
                 Operation.put(
                                 CHANNEL,
                                 "Creates or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
-                        .accepts(AlertAdmin.ChannelChange.class)
+                        .accepts(ChannelChange.class)
                         .audited()
-                        .responds(ResponseSchema.of(AlertAdmin.ChannelStatus.class), httpCall -> {
-                            AlertAdmin.ChannelChange change = httpCall.body(AlertAdmin.ChannelChange.class);
-                            httpCall.respond(admin -> {
-                                httpCall.checkCreateOnly(() -> admin.alerts().channel(httpCall.path("channel")));
-                                return admin.alerts().putChannel(httpCall.path("channel"), change);
+                        .responds(ChannelStatus.class, call -> {
+                            ChannelChange change = call.body(ChannelChange.class);
+                            call.respond(admin -> {
+                                call.checkCreateOnly(() -> admin.alerts().channel(call.path("channel")));
+                                return admin.alerts().putChannel(call.path("channel"), change);
                             });
                         }),
                 Operation.delete(CHANNEL, "Deletes a channel.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(AlertAdmin.ChannelStatus.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.alerts().deleteChannel(httpCall.path("channel")))),
+                        .returns(
+                                ChannelStatus.class,
+                                (call, admin) -> admin.alerts().deleteChannel(call.path("channel"))),
                 Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
                         .responds(
-                                ResponseSchema.of(AlertAdmin.TestResult.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.alerts().test(httpCall.path("channel")))),
+                                TestResult.class,
+                                call -> call.respond(admin -> admin.alerts().test(call.path("channel")))),
                 Operation.get(ALERTS + "/silences", "Lists active silences.")
-                        .responds(
-                                ResponseSchema.list(AlertAdmin.Silence.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.alerts().silences())),
+                        .returnsList(
+                                Silence.class, (call, admin) -> admin.alerts().silences()),
                 Operation.post(ALERTS + "/silences", "Silences matching alerts for a period.")
                         .accepts(SilenceBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(AlertAdmin.Silence.class), AlertResource::silence),
+                        .responds(Silence.class, AlertResource::silence),
                 Operation.delete(SILENCE, "Ends a silence.")
                         .audited()
                         .responds(
-                                ResponseSchema.of(AlertAdmin.Silence.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.alerts().unsilence(httpCall.path("silence")))));
+                                Silence.class,
+                                call -> call.respond(admin -> admin.alerts().unsilence(call.path("silence")))));
     }
 
-    private static void silence(HttpCall httpCall) {
-        SilenceBody body = httpCall.body(SilenceBody.class);
+    private static void silence(HttpCall call) {
+        SilenceBody body = call.body(SilenceBody.class);
         long timeMs = parseMs("lasting", Problem.require("lasting", body.lasting, "a duration such as 2h"), 0);
-        httpCall.respond(admin -> admin.alerts()
+        call.respond(admin -> admin.alerts()
                 .silence(
                         Objects.requireNonNullElse(body.rule, "*"),
                         Objects.requireNonNullElse(body.subject, "*"),
@@ -193,13 +180,9 @@ public final class AlertResource {
     }
 
     private static long parseMs(String field, @Nullable String text, long defaultMs) {
-        if (text == null) {
-            return defaultMs;
-        }
-        Duration duration = TimeText.duration(text);
-        if (duration == null) {
-            throw new ProblemException(Problem.invalidValue(field, text, "a duration such as 5m or PT1H30M"));
-        }
-        return duration.toMillis();
+        return text == null
+                ? defaultMs
+                : TimeText.require(field, text, "a duration such as 5m or PT1H30M")
+                        .toMillis();
     }
 }

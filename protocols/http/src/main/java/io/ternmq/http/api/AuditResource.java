@@ -6,7 +6,6 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.ResponseSchema;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -41,12 +40,11 @@ public final class AuditResource {
 
     public static List<Operation> operations() {
         return List.of(Operation.get(HttpCall.BASE + "/audit", "Lists audit log entries, newest first.")
-                .with(TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
-                .responds(ResponseSchema.page(Deed.class), httpCall -> {
-                    String text = httpCall.get(TEXT);
-                    var page = httpCall.page();
-                    httpCall.respondPage(admin -> admin.audit().list(text, page).map(AuditResource::parseEntry));
-                }));
+                .with(TEXT)
+                .returnsPage(
+                        Deed.class,
+                        (call, admin) ->
+                                admin.audit().list(call.get(TEXT), call.page()).map(AuditResource::parseEntry)));
     }
 
     private static Deed parseEntry(AuditAdmin.Entry entry) {

@@ -21,13 +21,12 @@ public final class BackupResource {
                 Operation.get(BACKUPS, "Lists the backups at the server's backup.destination, newest first.")
                         .responds(
                                 ResponseSchema.list(BackupSummary.class),
-                                httpCall -> httpCall.respondSlowly(
+                                call -> call.respondSlowly(
                                         admin -> Map.of("items", admin.backups().list()))),
                 Operation.get(STATUS, "Shows the last backup, and the progress or failure of the server's own.")
-                        .responds(
-                                ResponseSchema.of(BackupStatus.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.backups().status())),
+                        .returns(
+                                BackupStatus.class,
+                                (call, admin) -> admin.backups().status()),
                 Operation.post(
                                 BACKUPS,
                                 "Starts a backup to the server's backup.destination, unless one is running. Poll the"
@@ -35,15 +34,14 @@ public final class BackupResource {
                         .requires(RequiredRole.ADMIN)
                         .audited()
                         .responds(
-                                ResponseSchema.of(BackupStatus.class),
-                                httpCall -> httpCall.execute(
-                                        admin -> admin.backups().start(), status -> httpCall.json(202, status))),
+                                BackupStatus.class,
+                                call -> call.execute(
+                                        admin -> admin.backups().start(), status -> call.json(202, status))),
                 Operation.post(BACKUPS + "/stop", "Stops the running backup. Earlier backups stay intact.")
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(BackupStatus.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.backups().stop())));
+                        .returns(
+                                BackupStatus.class,
+                                (call, admin) -> admin.backups().stop()));
     }
 }

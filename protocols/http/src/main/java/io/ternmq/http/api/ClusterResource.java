@@ -28,7 +28,7 @@ public final class ClusterResource {
                 Operation.get(NODES, "Lists the cluster's nodes; empty for a standalone server.")
                         .responds(
                                 ResponseSchema.list(ClusterAdmin.NodeStatus.class),
-                                httpCall -> httpCall.respondSlowly(
+                                call -> call.respondSlowly(
                                         admin -> Map.of("items", admin.cluster().nodes())))
                         .perShard(),
                 Operation.post(
@@ -37,34 +37,30 @@ public final class ClusterResource {
                                         + "connections; poll the node list to see the new leader.")
                         .audited()
                         .responds(
-                                ResponseSchema.of(ClusterAdmin.NodeStatus.class),
-                                httpCall -> httpCall.execute(
-                                        admin -> admin.cluster().transferLeadership(httpCall.path("node")),
-                                        node -> httpCall.json(202, node))),
+                                ClusterAdmin.NodeStatus.class,
+                                call -> call.execute(
+                                        admin -> admin.cluster().transferLeadership(call.path("node")),
+                                        node -> call.json(202, node))),
                 Operation.delete(NODE, "Removes a node from the cluster permanently. Stop the node first.")
                         .audited()
-                        .responds(
-                                ResponseSchema.NOTHING,
-                                httpCall -> httpCall.respondNoContent(
-                                        admin -> admin.cluster().removeNode(httpCall.path("node")))),
+                        .returnsNothing((call, admin) -> admin.cluster().removeNode(call.path("node"))),
                 Operation.get(WRITES, "Returns whether the server's topics are advertised to producers.")
-                        .responds(
-                                ResponseSchema.of(Writes.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> new Writes(admin.cluster().offersWrites()))),
+                        .returns(
+                                Writes.class,
+                                (call, admin) -> new Writes(admin.cluster().offersWrites())),
                 Operation.put(
                                 WRITES,
                                 "Drains the server by withdrawing all topics from RocketMQ producers within 30 seconds, "
                                         + "or advertises them again. A restart also advertises them.")
                         .accepts(Writes.class)
                         .audited()
-                        .responds(ResponseSchema.of(Writes.class), ClusterResource::setWrites)
+                        .responds(Writes.class, ClusterResource::setWrites)
                         .perShard());
     }
 
-    private static void setWrites(HttpCall httpCall) {
-        Writes requested = httpCall.body(Writes.class);
-        httpCall.respond(admin -> {
+    private static void setWrites(HttpCall call) {
+        Writes requested = call.body(Writes.class);
+        call.respond(admin -> {
             admin.cluster().offerWrites(requested.offered);
             return requested;
         });

@@ -1,16 +1,16 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageQuery;
-import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.http.api.ServerResource.Identity;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.RequiredRole;
@@ -28,10 +28,10 @@ public final class CompatibilityRoutes {
     private static final Parameter<String> TOPIC =
             Parameter.text("topic", "The topic.").required();
 
-    private final ServerResource.Identity identity;
+    private final Identity identity;
     private final SendResource sends;
 
-    public CompatibilityRoutes(ServerResource.Identity identity, SendResource sends) {
+    public CompatibilityRoutes(Identity identity, SendResource sends) {
 
         this.identity = identity;
         this.sends = sends;
@@ -57,95 +57,65 @@ public final class CompatibilityRoutes {
     public List<Operation> operations() {
         return List.of(
                 Operation.get(BROKER + "/info", "LiteMQ alias of /api/v1/server.")
-                        .responds(
-                                ResponseSchema.of(ServerResource.Identity.class), httpCall -> httpCall.json(identity)),
-                Operation.get(BROKER + "/stats", "LiteMQ alias of /api/v1/stats.")
-                        .responds(
-                                ResponseSchema.of(MonitorAdmin.Stats.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.monitor().stats()))
-                        .perShard(),
+                        .responds(Identity.class, call -> call.json(identity)),
+                ServerResource.stats(BROKER + "/stats", "LiteMQ alias of /api/v1/stats."),
                 Operation.get(BROKER + "/topics", "LiteMQ alias of /api/v1/topics.")
-                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(TopicView.class), CompatibilityRoutes::topics)
+                        .returnsPage(TopicView.class, CompatibilityRoutes::topics)
                         .perShard(),
                 Operation.post(BROKER + "/topics/{topic}", "Creates a topic, as LiteMQ does.")
                         .accepts(PartitionsBody.class)
-                        .responds(ResponseSchema.of(TopicView.class), CompatibilityRoutes::create)
+                        .responds(TopicView.class, CompatibilityRoutes::create)
                         .perShard(),
                 Operation.delete(BROKER + "/topics/{topic}", "Deletes a topic, as LiteMQ does.")
                         .responds(
-                                ResponseSchema.of(TopicView.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.topics().delete(httpCall.path("topic"))))
+                                TopicView.class,
+                                call -> call.respond(admin -> admin.topics().delete(call.path("topic"))))
                         .perShard(),
-                Operation.get(
-                                NAME_SERVER + "/stats",
-                                "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
-                        .responds(
-                                ResponseSchema.of(MonitorAdmin.Stats.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.monitor().stats()))
-                        .perShard(),
+                ServerResource.stats(
+                        NAME_SERVER + "/stats",
+                        "LiteMQ alias of /api/v1/stats; the name server is built into the server."),
                 Operation.get(NAME_SERVER + "/brokers", "Lists the brokers advertised to clients, as LiteMQ does.")
                         .responds(
-                                ResponseSchema.list(ServerResource.Identity.class),
-                                httpCall -> httpCall.json(Map.of("items", List.of(identity)))),
+                                ResponseSchema.list(Identity.class),
+                                call -> call.json(Map.of("items", List.of(identity)))),
                 Operation.get("/version", "Returns the version, as GoMQ does.")
                         .responds(
                                 ResponseSchema.text("text/plain"),
-                                httpCall -> httpCall.text(200, "text/plain", identity.version() + "\n")),
+                                call -> call.text(200, "text/plain", identity.version() + "\n")),
                 Operation.get("/messages", "Shows the newest messages of a topic, as GoMQ does.")
                         .with(TOPIC)
-                        .responds(ResponseSchema.list(MessageJson.class), CompatibilityRoutes::messages)
+                        .returnsList(MessageJson.class, CompatibilityRoutes::messages)
                         .perShard(),
                 Operation.post("/pub", "Sends a message, as GoMQ does.")
                         .accepts(PubBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(SendResource.Receipt.class), this::publish)
+                        .responds(SendResource.Receipt.class, this::publish)
                         .perShard());
     }
 
-    private static void topics(HttpCall httpCall) {
-        var page = httpCall.page();
-        httpCall.respondPage(
-                admin -> admin.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
+    private static Page<TopicView> topics(HttpCall call, AdminAreas admin) {
+        return admin.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, call.page());
     }
 
-    private static void create(HttpCall httpCall) {
+    private static void create(HttpCall call) {
         Integer partitions =
-                httpCall.body(PartitionsBody.class, PartitionsBody.DEFAULT).partitions();
+                call.body(PartitionsBody.class, PartitionsBody.DEFAULT).partitions();
         TopicAdmin.Change change = new TopicAdmin.Change(partitions, null, null, null, null, null);
-        httpCall.respond(admin -> admin.topics().put(httpCall.path("topic"), change));
+        call.respond(admin -> admin.topics().put(call.path("topic"), change));
     }
 
-    private static void messages(HttpCall httpCall) {
-        String topic = httpCall.require(TOPIC);
-        httpCall.execute(
-                admin -> admin.messages()
-                        .browse(
-                                new MessageQuery(
-                                        topic,
-                                        null,
-                                        true,
-                                        null,
-                                        null,
-                                        null,
-                                        MessageQuery.Filter.ALL,
-                                        Integer.MAX_VALUE),
-                                Page.Request.first(SHOWN_MAX)),
-                found -> httpCall.json(Map.of(
-                        "items",
-                        found.items().stream()
-                                .map(message -> MessageJson.of(message, null))
-                                .toList())));
+    private static List<MessageJson> messages(HttpCall call, AdminAreas admin) {
+        var query = new MessageQuery(
+                call.require(TOPIC), null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
+        return MessageResource.json(admin.messages().browse(query, Page.Request.first(SHOWN_MAX)), null)
+                .items();
     }
 
-    private void publish(HttpCall httpCall) {
-        PubBody body = httpCall.body(PubBody.class);
+    private void publish(HttpCall call) {
+        PubBody body = call.body(PubBody.class);
         if (body.topic == null || body.body == null || body.body.isNull()) { // an empty body is allowed
-            throw new ProblemException(Problem.invalidValue("topic, body", "missing", "both"));
+            throw ProblemException.invalid("topic, body", "missing", "both");
         }
-        sends.send(httpCall, body.topic, BodyText.bytes(body.body, null));
+        sends.send(call, body.topic, BodyText.bytes(body.body, null));
     }
 }

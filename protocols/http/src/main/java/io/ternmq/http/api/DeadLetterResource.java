@@ -1,5 +1,12 @@
 package io.ternmq.http.api;
 
+import static io.ternmq.http.api.MessageResource.BODY_MAX;
+import static io.ternmq.http.api.MessageResource.ENCODING;
+import static io.ternmq.http.api.MessageResource.SQL;
+import static io.ternmq.http.api.MessageResource.TAG;
+import static io.ternmq.http.api.MessageResource.TEXT;
+
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
@@ -17,6 +24,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for dead letters and the jobs that retry or redrive them in bulk. */
@@ -27,11 +35,6 @@ public final class DeadLetterResource {
     private static final Parameter<MessageResource.Order> ORDER =
             Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
-    private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
-    private static final Parameter<String> SQL =
-            Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
-    private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only messages whose body contains this text.");
 
     private static final Parameter<Long> JOB = Parameter.count("job", "The job's id.");
 
@@ -92,146 +95,116 @@ public final class DeadLetterResource {
         return List.of(
                 Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                ResponseSchema.list(DeadLetterAdmin.Summary.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.deadLetters().summaries())),
+                        .returnsList(
+                                DeadLetterAdmin.Summary.class,
+                                (call, admin) -> admin.deadLetters().summaries()),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/messages",
                                 "Browses the dead letters of all groups, newest first.")
-                        .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(GROUP, TAG, SQL, TEXT, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::search),
+                        .returnsPage(DeadLetterJson.class, DeadLetterResource::search),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/export",
                                 "Exports the dead letters of all groups or of one group to a file, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
                         .requires(RequiredRole.LOGIN)
-                        .responds(MessageExport.SHAPE, httpCall -> {
-                            String group = httpCall.get(GROUP);
-                            MessageQuery.Filter filter = filter(httpCall);
-                            new MessageExport(
-                                            httpCall,
-                                            (admin, page) -> admin.deadLetters()
-                                                    .search(group, filter, page)
-                                                    .map(DeadLetterAdmin.DeadLetter::message))
-                                    .start("dead-letters");
-                        }),
+                        .responds(MessageExport.SHAPE, DeadLetterResource::export),
                 Operation.get(OF_GROUP, "Browses the dead letters of a group.")
-                        .with(
-                                ORDER,
-                                TAG,
-                                SQL,
-                                TEXT,
-                                MessageResource.BODY_MAX,
-                                MessageResource.ENCODING,
-                                HttpCall.CURSOR,
-                                HttpCall.LIMIT)
+                        .with(ORDER, TAG, SQL, TEXT, BODY_MAX, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::list),
+                        .returnsPage(DeadLetterJson.class, DeadLetterResource::list),
                 Operation.get(OF_GROUP + "/{id}", "Shows a dead letter.")
-                        .with(MessageResource.ENCODING)
+                        .with(ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::get),
+                        .returns(DeadLetterJson.class, DeadLetterResource::get),
                 Operation.post(
                                 OF_GROUP + "/{id}/retry",
                                 "Delivers a dead letter again to this group only, with optional changes.")
                         .accepts(EditBody.class)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(DeadLetterJson.class),
-                                httpCall -> resend(httpCall, DeadLetterAdmin::retry)),
+                        .responds(DeadLetterJson.class, call -> resend(call, DeadLetterAdmin::retry)),
                 Operation.post(
                                 OF_GROUP + "/retry",
                                 "Starts delivering dead letters again to this group only: the given ones, or all that are "
                                         + "left. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(JobAdmin.Job.class),
-                                httpCall -> start(httpCall, DeadLetterAdmin::startRetry)),
+                        .responds(JobAdmin.Job.class, call -> start(call, DeadLetterAdmin::startRetry)),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",
                                 "Publishes a dead letter to its original topic, with optional changes. Every group of that topic "
                                         + "receives it.")
                         .accepts(EditBody.class)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(DeadLetterJson.class),
-                                httpCall -> resend(httpCall, DeadLetterAdmin::redrive)),
+                        .responds(DeadLetterJson.class, call -> resend(call, DeadLetterAdmin::redrive)),
                 Operation.post(
                                 OF_GROUP + "/redrive",
                                 "Starts redriving a group's dead letters: the given ones, or all that were not redriven "
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(JobAdmin.Job.class),
-                                httpCall -> start(httpCall, DeadLetterAdmin::startRedrive)),
+                        .responds(JobAdmin.Job.class, call -> start(call, DeadLetterAdmin::startRedrive)),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(DeadLetterAdmin.Summary.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.deadLetters().purge(httpCall.path("group")))),
+                        .returns(
+                                DeadLetterAdmin.Summary.class,
+                                (call, admin) -> admin.deadLetters().purge(call.path("group"))),
                 Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
-                        .responds(
-                                ResponseSchema.list(JobAdmin.Job.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.jobs().list())),
+                        .returnsList(
+                                JobAdmin.Job.class,
+                                (call, admin) -> admin.jobs().list()),
                 Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
-                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
-                            long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respond(admin -> admin.jobs().get(id));
-                        }),
+                        .responds(JobAdmin.Job.class, call -> onJob(call, JobAdmin::get)),
                 Operation.get(
                                 HttpCall.BASE + "/jobs/{job}/outcomes",
                                 "Lists the outcomes of a job's first 1,000 steps.")
-                        .responds(ResponseSchema.list(JobAdmin.StepOutcome.class), httpCall -> {
-                            long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respondList(admin -> admin.jobs().outcomes(id));
-                        }),
+                        .responds(
+                                ResponseSchema.list(JobAdmin.StepOutcome.class),
+                                call -> onJob(call, (jobs, id) -> Map.of("items", jobs.outcomes(id)))),
                 Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
                         .audited()
-                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
-                            long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respond(admin -> admin.jobs().stop(id));
-                        }));
+                        .responds(JobAdmin.Job.class, call -> onJob(call, JobAdmin::stop)));
     }
 
-    private static MessageQuery.Filter filter(HttpCall httpCall) {
-        return new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT));
+    private static MessageQuery.Filter filter(HttpCall call) {
+        return new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT));
     }
 
-    private static void search(HttpCall httpCall) {
-        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
-        String group = httpCall.get(GROUP);
-        MessageQuery.Filter filter = filter(httpCall);
-        Page.Request page = httpCall.page();
-        httpCall.respondPage(admin ->
-                admin.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
+    private static Page<DeadLetterJson> search(HttpCall call, AdminAreas admin) {
+        return json(call, admin.deadLetters().search(call.get(GROUP), filter(call), call.page()));
     }
 
-    private static void list(HttpCall httpCall) {
-        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
-        MessageQuery.Filter filter = filter(httpCall);
-        boolean newestFirst = httpCall.get(ORDER, MessageResource.Order.NEWEST) == MessageResource.Order.NEWEST;
-        int bodyMax = httpCall.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
-        Page.Request page = httpCall.page();
-        httpCall.execute(
-                admin -> admin.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
-                found -> httpCall.page(new Page<>(
-                        found.items().stream()
-                                .map(dead -> DeadLetterJson.of(dead, encoding))
-                                .toList(),
-                        found.next())));
+    private static Page<DeadLetterJson> list(HttpCall call, AdminAreas admin) {
+        boolean newestFirst = call.get(ORDER) != MessageResource.Order.OLDEST;
+        int bodyMax = call.get(BODY_MAX, Integer.MAX_VALUE);
+        return json(
+                call, admin.deadLetters().list(call.path("group"), newestFirst, filter(call), call.page(), bodyMax));
     }
 
-    private static void get(HttpCall httpCall) {
-        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
-        httpCall.execute(
-                admin -> admin.deadLetters().get(httpCall.path("group"), httpCall.path("id")),
-                dead -> httpCall.json(DeadLetterJson.of(dead, encoding)));
+    private static Page<DeadLetterJson> json(HttpCall call, Page<DeadLetterAdmin.DeadLetter> found) {
+        BodyText.Encoding encoding = call.get(ENCODING);
+        return found.map(dead -> DeadLetterJson.of(dead, encoding));
+    }
+
+    private static DeadLetterJson get(HttpCall call, AdminAreas admin) {
+        return DeadLetterJson.of(admin.deadLetters().get(call.path("group"), call.path("id")), call.get(ENCODING));
+    }
+
+    private static void export(HttpCall call) {
+        String group = call.get(GROUP);
+        MessageQuery.Filter filter = filter(call);
+        new MessageExport(
+                        call,
+                        (admin, page) -> admin.deadLetters()
+                                .search(group, filter, page)
+                                .map(DeadLetterAdmin.DeadLetter::message))
+                .start("dead-letters");
+    }
+
+    private static void onJob(HttpCall call, BiFunction<JobAdmin, Long, ?> request) {
+        long id = JOB.parse(call.path("job"));
+        call.respond(admin -> request.apply(admin.jobs(), id));
     }
 
     private interface Resend {
@@ -242,19 +215,18 @@ public final class DeadLetterResource {
         JobAdmin.Job apply(DeadLetterAdmin admin, String group, DeadLetterAdmin.Redrive options);
     }
 
-    private static void resend(HttpCall httpCall, Resend resend) {
-        MessageAdmin.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
-        httpCall.execute(
-                admin -> resend.apply(admin.deadLetters(), httpCall.path("group"), httpCall.path("id"), edit),
-                dead -> httpCall.json(DeadLetterJson.of(dead, null)));
+    private static void resend(HttpCall call, Resend resend) {
+        MessageAdmin.Edit edit = call.body(EditBody.class, EditBody.NOTHING).edit();
+        call.execute(
+                admin -> resend.apply(admin.deadLetters(), call.path("group"), call.path("id"), edit),
+                dead -> call.json(DeadLetterJson.of(dead, null)));
     }
 
-    private static void start(HttpCall httpCall, Start start) {
-        RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
+    private static void start(HttpCall call, Start start) {
+        RedriveBody options = call.body(RedriveBody.class, RedriveBody.DEFAULT);
         int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
         DeadLetterAdmin.Redrive redrive = new DeadLetterAdmin.Redrive(options.ids, perSecond, null);
-        httpCall.execute(
-                admin -> start.apply(admin.deadLetters(), httpCall.path("group"), redrive),
-                job -> httpCall.json(202, job));
+        call.execute(
+                admin -> start.apply(admin.deadLetters(), call.path("group"), redrive), job -> call.json(202, job));
     }
 }

@@ -8,9 +8,7 @@ import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.http.api.AlertResource.RuleJson;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -64,20 +62,19 @@ public final class DefinitionResource {
                 Operation.get(
                                 DEFINITIONS,
                                 "Exports all topics, groups, schedules and alerts with their settings, without secrets.")
-                        .responds(
-                                ResponseSchema.of(Document.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> Document.of(admin.definitions().export()))),
+                        .returns(
+                                Document.class,
+                                (call, admin) -> Document.of(admin.definitions().export())),
                 Operation.post(
                                 DEFINITIONS,
                                 "Imports a definitions document: creates or updates its entries and leaves everything "
                                         + "else unchanged.")
                         .accepts(Document.class)
                         .audited()
-                        .responds(ResponseSchema.of(Imported.class), httpCall -> {
+                        .responds(Imported.class, call -> {
                             DefinitionAdmin.Document document =
-                                    httpCall.body(Document.class).definitions();
-                            httpCall.respond(admin -> admin.definitions().load(document));
+                                    call.body(Document.class).definitions();
+                            call.respond(admin -> admin.definitions().load(document));
                         }));
     }
 
@@ -87,8 +84,7 @@ public final class DefinitionResource {
 
     private static String requireName(@Nullable String value) {
         if (value == null) {
-            throw new ProblemException(
-                    Problem.invalidValue("name", "missing", "a name for each schedule, rule and channel"));
+            throw ProblemException.invalid("name", "missing", "a name for each schedule, rule and channel");
         }
         return value;
     }

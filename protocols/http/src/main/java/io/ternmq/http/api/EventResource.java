@@ -3,6 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
@@ -54,40 +55,40 @@ public final class EventResource {
                 .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
     }
 
-    private void listen(HttpCall httpCall) {
-        Stream stream = new Stream(httpCall);
+    private void listen(HttpCall call) {
+        Stream stream = new Stream(call);
         // Reading the parameter here marks it as used. Each event reads it again to select the shard.
-        String unusedBroker = httpCall.get(HttpCall.BROKER);
-        httpCall.requireParametersRead();
-        if (httpCall.isHead()) {
-            httpCall.text(200, EVENT_STREAM, "");
+        String unusedBroker = call.get(HttpCall.BROKER);
+        call.requireParametersRead();
+        if (call.isHead()) {
+            call.text(200, EVENT_STREAM, "");
             return;
         }
         if (streams.incrementAndGet() > STREAMS_MAX) {
             streams.decrementAndGet();
-            httpCall.problem(Problem.of(
+            call.problem(Problem.of(
                     429,
                     "busy",
                     "Too many event streams",
                     "streams: " + STREAMS_MAX + " are open (expected: fewer; close a page)"));
             return;
         }
-        HttpServerResponse response = httpCall.response();
+        HttpServerResponse response = call.response();
         response.setChunked(true)
                 .putHeader("Content-Type", EVENT_STREAM)
                 .putHeader("X-Accel-Buffering", "no") // otherwise nginx holds events back until its buffer is full
                 .putHeader("Content-Encoding", "identity"); // compression would delay each event until the next one
         stream.emit();
-        long timer = httpCall.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
-        httpCall.onEnd(() -> {
-            boolean unused = httpCall.loop().owner().cancelTimer(timer);
+        long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
+        call.onEnd(() -> {
+            boolean unused = call.loop().owner().cancelTimer(timer);
             streams.decrementAndGet();
         });
     }
 
     /** The event stream of one browser. Confined to the connection's event loop. */
     private static final class Stream {
-        private final HttpCall httpCall;
+        private final HttpCall call;
         private final @Nullable String topic;
         private final @Nullable String group;
         private final @Nullable MessageQuery tail;
@@ -96,12 +97,12 @@ public final class EventResource {
         private int round;
         private boolean isPolling;
 
-        Stream(HttpCall httpCall) {
-            this.httpCall = httpCall;
-            this.topic = httpCall.get(TOPIC);
-            this.group = httpCall.get(GROUP);
-            String tailed = httpCall.get(TAIL);
-            this.encoding = tailed == null ? null : httpCall.get(MessageResource.ENCODING);
+        Stream(HttpCall call) {
+            this.call = call;
+            this.topic = call.get(TOPIC);
+            this.group = call.get(GROUP);
+            String tailed = call.get(TAIL);
+            this.encoding = tailed == null ? null : call.get(MessageResource.ENCODING);
             this.tail = tailed == null
                     ? null
                     : new MessageQuery(
@@ -111,14 +112,13 @@ public final class EventResource {
                             null,
                             null,
                             null,
-                            new MessageQuery.Filter(
-                                    httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
+                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
                             BODY_BYTES_MAX);
         }
 
         /** Sends the events that are due. A slow browser skips stats updates but never misses messages. */
         void emit() {
-            if (httpCall.response().closed() || httpCall.response().writeQueueFull() || endIfUnauthorized()) {
+            if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
             }
             if (round++ % STATS_EVERY == 0) {
@@ -137,7 +137,7 @@ public final class EventResource {
         }
 
         private void pollMessages(MessageQuery query) {
-            httpCall.execute(admin -> admin.messages().tail(query, cursor, MESSAGES_MAX), this::onMessages, problem -> {
+            call.execute(admin -> admin.messages().tail(query, cursor, MESSAGES_MAX), this::onMessages, problem -> {
                 isPolling = false;
                 emitProblem(problem);
             });
@@ -146,35 +146,25 @@ public final class EventResource {
         private void onMessages(MessageAdmin.Tail tail) {
             isPolling = false;
             cursor = tail.cursor();
-            writeMessages(tail.items().stream()
-                    .map(message -> MessageJson.of(message, transferEncoding()))
-                    .toList());
-        }
-
-        /**
-         * Returns the encoding in which new messages are first converted, which is never JSON. A line break in
-         * embedded JSON would end the server-sent event, so a body is embedded as JSON only later, after a check that
-         * it is a single line.
-         */
-        private BodyText.Encoding transferEncoding() {
-            return encoding == BodyText.Encoding.BASE64 ? BodyText.Encoding.BASE64 : BodyText.Encoding.TEXT;
-        }
-
-        private void writeMessages(List<MessageJson> messages) {
-            if (!messages.isEmpty()) {
-                write(
-                        "messages",
-                        encoding == BodyText.Encoding.JSON
-                                ? messages.stream()
-                                        .map(MessageJson::withSingleLineJson)
-                                        .toList()
-                                : messages);
+            if (!tail.items().isEmpty()) {
+                write("messages", tail.items().stream().map(this::json).toList());
             }
         }
 
+        /** A line break would end the event, so a body is embedded as JSON only if it is a single line. */
+        private MessageJson json(MessageView message) {
+            boolean isMultiline = encoding == BodyText.Encoding.JSON
+                    && new String(message.body(), StandardCharsets.UTF_8)
+                                    .strip()
+                                    .lines()
+                                    .count()
+                            > 1;
+            return MessageJson.of(message, isMultiline ? null : encoding);
+        }
+
         private void emit(String event, Function<AdminAreas, Object> query) {
-            httpCall.execute(
-                    query, value -> write(event, Json.withMissing(value, httpCall.missingShards())), this::emitProblem);
+            call.execute(
+                    query, value -> write(event, Json.withMissing(value, call.missingShards())), this::emitProblem);
         }
 
         /** Reports a failure, such as a deleted topic, as an event. */
@@ -183,8 +173,8 @@ public final class EventResource {
         }
 
         private void write(String event, Object value) {
-            if (!httpCall.response().closed() && !endIfUnauthorized()) {
-                var unused = httpCall.response().write(format(event, value));
+            if (!call.response().closed() && !endIfUnauthorized()) {
+                var unused = call.response().write(format(event, value));
             }
         }
 
@@ -193,14 +183,14 @@ public final class EventResource {
          * ended.
          */
         private boolean endIfUnauthorized() {
-            if (httpCall.response().ended()) {
+            if (call.response().ended()) {
                 return true;
             }
             try {
-                httpCall.client().principal().requireRead();
+                call.client().principal().requireRead();
                 return false;
             } catch (RejectedException rejection) {
-                var unused = httpCall.response().end(format("problem", Problem.of(rejection)));
+                var unused = call.response().end(format("problem", Problem.of(rejection)));
                 return true;
             }
         }

@@ -1,14 +1,15 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
@@ -56,21 +57,15 @@ public final class GroupResource {
                     broadcastEnabled,
                     ordered,
                     retriesMax,
-                    retryDelays == null ? null : GroupAdmin.Backoff.of(delaysMs(retryDelays)),
+                    retryDelays == null ? null : backoff(retryDelays),
                     attributes);
         }
 
-        private static List<Long> delaysMs(List<String> texts) {
-            return texts.stream()
-                    .map(text -> {
-                        Duration delay = TimeText.duration(text);
-                        if (delay == null) {
-                            throw new ProblemException(
-                                    Problem.invalidValue("retryDelays", text, "durations such as 10s or PT1M"));
-                        }
-                        return delay.toMillis();
-                    })
-                    .toList();
+        private static GroupAdmin.Backoff backoff(List<String> delays) {
+            return GroupAdmin.Backoff.of(delays.stream()
+                    .map(text -> TimeText.require("retryDelays", text, "durations such as 10s or PT1M"))
+                    .map(Duration::toMillis)
+                    .toList());
         }
     }
 
@@ -105,57 +100,50 @@ public final class GroupResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(GROUPS, "Lists consumer groups with their lag.")
-                        .with(TEXT, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(TEXT, SORT)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(GroupView.class), GroupResource::list),
+                        .returnsPage(GroupView.class, GroupResource::list),
                 Operation.get(GROUP, "Shows a group with its offsets in each partition.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
-                                ResponseSchema.of(GroupView.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.groups().get(httpCall.path("group")))),
+                                GroupView.class,
+                                call -> call.respond(admin -> admin.groups().get(call.path("group")))),
                 Operation.put(GROUP, "Creates a group, or updates the given properties.")
                         .accepts(GroupBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(GroupView.class), GroupResource::put),
+                        .responds(GroupView.class, GroupResource::put),
                 Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
-                                ResponseSchema.of(GroupView.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.groups().delete(httpCall.path("group")))),
+                                GroupView.class,
+                                call -> call.respond(admin -> admin.groups().delete(call.path("group")))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                ResponseSchema.list(MemberView.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.members().ofGroup(httpCall.path("group")))),
+                        .returnsList(
+                                MemberView.class,
+                                (call, admin) -> admin.members().ofGroup(call.path("group"))),
                 Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                ResponseSchema.list(GroupAdmin.LaneView.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.groups().lanes(httpCall.path("group")))),
+                        .returnsList(
+                                GroupAdmin.LaneView.class,
+                                (call, admin) -> admin.groups().lanes(call.path("group"))),
                 Operation.post(
                                 GROUP + "/reset",
                                 "Resets a group's offsets in a topic and notifies its members; with preview, only reports"
                                         + " the effect. Rejected while pull consumers that track their own offsets are connected.")
                         .accepts(ResetBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(OffsetAdmin.Reset.class), GroupResource::reset),
+                        .responds(OffsetAdmin.Reset.class, GroupResource::reset),
                 Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
                         .accepts(CopyBody.class)
-                        .responds(ResponseSchema.of(GroupView.class), GroupResource::copy),
+                        .responds(GroupView.class, GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",
                                 "Lists leased messages that are not acknowledged yet, oldest first, with the member that "
                                         + "holds each and since when.")
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.list(OffsetAdmin.Given.class), httpCall -> {
-                            int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
-                            httpCall.respondList(admin -> admin.offsets().inFlight(httpCall.path("group"), limit));
-                        }),
+                        .returnsList(OffsetAdmin.Given.class, GroupResource::inFlight),
                 Operation.post(
                                 GROUP + "/skip",
                                 "Permanently skips a message that the group cannot process: one in flight, or the next "
@@ -164,58 +152,54 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, GroupResource::skip),
                 Operation.get(HttpCall.BASE + "/connections", "Lists connected clients by group.")
-                        .with(ONLY_GROUP, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(ONLY_GROUP)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(MemberView.class), GroupResource::connections));
+                        .returnsPage(
+                                MemberView.class,
+                                (call, admin) -> admin.members().list(call.get(ONLY_GROUP, ""), call.page())));
     }
 
-    private static void list(HttpCall httpCall) {
-        String text = httpCall.get(TEXT, "");
-        GroupAdmin.Sort sort = httpCall.get(SORT, GroupAdmin.Sort.NAME);
-        var page = httpCall.page();
-        httpCall.respondPage(admin -> admin.groups().list(text, sort, page));
+    private static Page<GroupView> list(HttpCall call, AdminAreas admin) {
+        return admin.groups().list(call.get(TEXT, ""), call.get(SORT, GroupAdmin.Sort.NAME), call.page());
     }
 
-    private static void put(HttpCall httpCall) {
-        GroupAdmin.Change change =
-                httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
-        httpCall.respond(admin -> {
-            httpCall.checkCreateOnly(() -> admin.groups().get(httpCall.path("group")));
-            return admin.groups().put(httpCall.path("group"), change);
+    private static List<OffsetAdmin.Given> inFlight(HttpCall call, AdminAreas admin) {
+        return admin.offsets().inFlight(call.path("group"), call.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT));
+    }
+
+    private static void put(HttpCall call) {
+        GroupAdmin.Change change = call.body(GroupBody.class, GroupBody.NOTHING).change();
+        call.respond(admin -> {
+            call.checkCreateOnly(() -> admin.groups().get(call.path("group")));
+            return admin.groups().put(call.path("group"), change);
         });
     }
 
-    private static void copy(HttpCall httpCall) {
-        CopyBody body = httpCall.body(CopyBody.class);
+    private static void copy(HttpCall call) {
+        CopyBody body = call.body(CopyBody.class);
         String from = Problem.require("from", body.from, "the group to copy offsets from");
-        httpCall.respond(admin -> {
+        call.respond(admin -> {
             GroupView unused = admin.groups().get(from); // rejects an unknown group
-            admin.offsets().copy(httpCall.path("group"), from, body.topic);
-            return admin.groups().get(httpCall.path("group"));
+            admin.offsets().copy(call.path("group"), from, body.topic);
+            return admin.groups().get(call.path("group"));
         });
     }
 
-    private static void reset(HttpCall httpCall) {
-        ResetBody body = httpCall.body(ResetBody.class);
+    private static void reset(HttpCall call) {
+        ResetBody body = call.body(ResetBody.class);
         String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
         OffsetAdmin.Target target = new OffsetAdmin.Target(topic, body.partition, body.to, body.time, body.offset);
 
-        httpCall.respond(admin -> body.preview
-                ? admin.offsets().preview(httpCall.path("group"), target)
-                : admin.offsets().reset(httpCall.path("group"), target));
+        call.respond(admin -> body.preview
+                ? admin.offsets().preview(call.path("group"), target)
+                : admin.offsets().reset(call.path("group"), target));
     }
 
-    private static void skip(HttpCall httpCall) {
-        SkipBody body = httpCall.body(SkipBody.class);
+    private static void skip(HttpCall call) {
+        SkipBody body = call.body(SkipBody.class);
         String topic = Problem.require("topic", body.topic, "the message's topic");
         int partition = Problem.require("partition", body.partition, "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
-        httpCall.respondNoContent(admin -> admin.offsets().skip(httpCall.path("group"), topic, partition, offset));
-    }
-
-    private static void connections(HttpCall httpCall) {
-        var page = httpCall.page();
-        String group = httpCall.get(ONLY_GROUP, "");
-        httpCall.respondPage(admin -> admin.members().list(group, page));
+        call.respondNoContent(admin -> admin.offsets().skip(call.path("group"), topic, partition, offset));
     }
 }

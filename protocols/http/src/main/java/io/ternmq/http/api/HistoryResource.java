@@ -5,11 +5,11 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** REST resource for the history of the key metrics. */
 public final class HistoryResource {
@@ -52,16 +52,16 @@ public final class HistoryResource {
                 .responds(ResponseSchema.list(MonitorAdmin.Point.class), HistoryResource::points));
     }
 
-    private static void points(HttpCall httpCall) {
-        HistoryMetric historyMetric = httpCall.get(FIGURE, HistoryMetric.SENT);
-        boolean isSent = historyMetric == HistoryMetric.SENT;
-        String name = httpCall.has(isSent ? TOPIC : GROUP) ? "" : httpCall.get(OF, "");
-        String topic = httpCall.get(TOPIC, isSent ? name : "");
-        String group = httpCall.get(GROUP, isSent ? "" : name);
+    private static void points(HttpCall call) {
+        HistoryMetric metric = call.get(FIGURE, HistoryMetric.SENT);
+        boolean isSent = metric == HistoryMetric.SENT;
+        String name = call.has(isSent ? TOPIC : GROUP) ? "" : call.get(OF, "");
+        String topic = call.get(TOPIC, isSent ? name : "");
+        String group = call.get(GROUP, isSent ? "" : name);
         if (isSent && !group.isEmpty()) {
-            throw new ProblemException(Problem.invalidValue("group", group, "none, since groups do not send"));
+            throw ProblemException.invalid("group", group, "none, since groups do not send");
         }
-        Duration time = httpCall.get(SPAN, Span.HOUR).time;
-        httpCall.respondList(admin -> admin.monitor().history(historyMetric, topic, group, time));
+        Duration time = call.get(SPAN, Span.HOUR).time;
+        call.execute(admin -> Map.of("items", admin.monitor().history(metric, topic, group, time)), call::json);
     }
 }

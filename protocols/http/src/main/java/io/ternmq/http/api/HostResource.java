@@ -2,7 +2,6 @@ package io.ternmq.http.api;
 
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.ResponseSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -30,7 +29,7 @@ public final class HostResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(HttpCall.BASE + "/host", "Returns the server's disk and memory usage.")
-                .responds(ResponseSchema.of(Host.class), httpCall -> httpCall.respond(admin -> host())));
+                .returns(Host.class, (call, admin) -> host()));
     }
 
     private Host host() {

@@ -22,46 +22,41 @@ public final class KeyValueResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(NAMESPACE, "Lists the entries of a namespace, sorted by key.")
-                        .responds(
-                                ResponseSchema.list(KeyValue.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.keyValues().list(httpCall.path("namespace")).entrySet().stream()
-                                                .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
-                                                .toList())),
+                        .returnsList(
+                                KeyValue.class,
+                                (call, admin) -> admin.keyValues().list(call.path("namespace")).entrySet().stream()
+                                        .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
+                                        .toList()),
                 Operation.put(KEY, "Sets the value of a key.")
                         .accepts(ValueBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(KeyValue.class), KeyValueResource::put),
+                        .responds(KeyValue.class, KeyValueResource::put),
                 Operation.delete(KEY, "Deletes a key.")
                         .audited()
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.execute(
-                                        admin -> admin.keyValues()
-                                                .remove(httpCall.path("namespace"), httpCall.path("key")),
-                                        existed -> respondRemoved(httpCall, existed))));
+                                call -> call.execute(
+                                        admin -> admin.keyValues().remove(call.path("namespace"), call.path("key")),
+                                        existed -> respondRemoved(call, existed))));
     }
 
-    private static void put(HttpCall httpCall) {
-        String value = httpCall.body(ValueBody.class).value;
+    private static void put(HttpCall call) {
+        String value = call.body(ValueBody.class).value;
         if (value == null) {
-            throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
+            throw ProblemException.invalid("value", "missing", "a string");
         }
-        httpCall.respond(admin -> {
-            admin.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
-            return new KeyValue(httpCall.path("key"), value);
+        call.respond(admin -> {
+            admin.keyValues().put(call.path("namespace"), call.path("key"), value);
+            return new KeyValue(call.path("key"), value);
         });
     }
 
-    private static void respondRemoved(HttpCall httpCall, boolean existed) {
+    private static void respondRemoved(HttpCall call, boolean existed) {
         if (existed) {
-            httpCall.noContent();
+            call.noContent();
         } else {
-            httpCall.problem(Problem.of(
-                    404,
-                    "unknown-name",
-                    "Not found",
-                    "key: " + httpCall.path("key") + " (expected: an existing key of the namespace)"));
+            String detail = "key: " + call.path("key") + " (expected: an existing key of the namespace)";
+            call.problem(Problem.of(404, "unknown-name", "Not found", detail));
         }
     }
 }

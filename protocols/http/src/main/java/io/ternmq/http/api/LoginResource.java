@@ -25,22 +25,22 @@ public final class LoginResource {
     private static final String PATH = HttpCall.BASE + "/login";
     private static final int NAME_CHARS_MAX = 100;
 
-    private final SessionCookies sessionCookies;
-    private final HttpAuthenticator httpAuthenticator;
+    private final SessionCookies cookies;
+    private final HttpAuthenticator authenticator;
     private final @Nullable ServerToken serverToken;
     private final Authenticator authentication;
     private final List<Capability> capabilities;
 
     /** @param serverToken the server token; null if only local clients can connect */
     public LoginResource(
-            SessionCookies sessionCookies,
-            HttpAuthenticator httpAuthenticator,
+            SessionCookies cookies,
+            HttpAuthenticator authenticator,
             @Nullable ServerToken serverToken,
             Authenticator authentication,
             Set<Capability> capabilities) {
         this.capabilities = capabilities.stream().sorted().toList();
-        this.sessionCookies = sessionCookies;
-        this.httpAuthenticator = httpAuthenticator;
+        this.cookies = cookies;
+        this.authenticator = authenticator;
         this.serverToken = serverToken;
         this.authentication = authentication;
     }
@@ -87,24 +87,24 @@ public final class LoginResource {
         return List.of(
                 Operation.get(PATH, "Returns the browser's current user, and whether login is required.")
                         .requires(RequiredRole.NOTHING)
-                        .responds(ResponseSchema.of(Session.class), this::show),
+                        .responds(Session.class, this::show),
                 Operation.post(
                                 PATH,
                                 "Starts a 30-day session with a user's password or the server token, and sets a cookie.")
                         .accepts(LoginBody.class)
                         .requires(RequiredRole.NOTHING)
-                        .responds(ResponseSchema.of(Session.class), this::login),
+                        .responds(Session.class, this::login),
                 Operation.delete(PATH, "Ends the session of a browser.")
                         .requires(RequiredRole.NOTHING)
-                        .responds(ResponseSchema.NOTHING, httpCall -> {
-                            sessionCookies.end(httpCall);
-                            httpCall.noContent();
+                        .responds(ResponseSchema.NOTHING, call -> {
+                            cookies.end(call);
+                            call.noContent();
                         }));
     }
 
-    private void show(HttpCall httpCall) {
-        Principal principal = httpCall.client().principal();
-        httpCall.json(session(principal, httpCall.callerName()));
+    private void show(HttpCall call) {
+        Principal principal = call.client().principal();
+        call.json(session(principal, call.callerName()));
     }
 
     private Session session(Principal principal, String name) {
@@ -118,14 +118,14 @@ public final class LoginResource {
                 capabilities);
     }
 
-    private void login(HttpCall httpCall) {
-        LoginBody login = httpCall.body(LoginBody.class);
+    private void login(HttpCall call) {
+        LoginBody login = call.body(LoginBody.class);
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
-            httpCall.execute( // hashing a password takes about 100 ms
-                    admin -> authentication.login(httpCall.client().address(), login.user, password), principal -> {
-                        sessionCookies.begin(new SessionCookies.Session(true, principal.name()), httpCall);
-                        httpCall.json(session(principal, principal.name()));
+            call.execute( // hashing a password takes about 100 ms
+                    admin -> authentication.login(call.client().address(), login.user, password), principal -> {
+                        cookies.begin(new SessionCookies.Session(true, principal.name()), call);
+                        call.json(session(principal, principal.name()));
                     });
             return;
         }
@@ -136,7 +136,7 @@ public final class LoginResource {
         if (!isAuthenticated) {
             throw new ProblemException(
                     login.token == null
-                            ? httpAuthenticator.authenticationRequired()
+                            ? authenticator.authenticationRequired()
                             : Problem.of(
                                     401,
                                     "token-wrong",
@@ -146,10 +146,10 @@ public final class LoginResource {
         }
         String name = Objects.requireNonNullElse(login.name, "").strip();
         if (name.length() > NAME_CHARS_MAX) {
-            throw new ProblemException(Problem.invalidValue(
-                    "name", name.length() + " characters", "at most " + NAME_CHARS_MAX + " characters"));
+            throw ProblemException.invalid(
+                    "name", name.length() + " characters", "at most " + NAME_CHARS_MAX + " characters");
         }
-        sessionCookies.begin(new SessionCookies.Session(false, name), httpCall);
-        httpCall.json(session(Principal.OWNER, name));
+        cookies.begin(new SessionCookies.Session(false, name), call);
+        call.json(session(Principal.OWNER, name));
     }
 }

@@ -6,7 +6,6 @@ import io.ternmq.admin.MemberAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
@@ -44,14 +43,14 @@ public final class MemberResource {
                                 "Queries a member's state: settings, subscriptions, per-partition state and throughput. "
                                         + "gRPC clients only report a thread dump.")
                         .with(THREADS)
-                        .responds(ResponseSchema.of(ConsumerReport.class), MemberResource::describe),
+                        .responds(ConsumerReport.class, MemberResource::describe),
                 Operation.post(
                                 MEMBER + "/consume",
                                 "Makes a member consume a message directly and returns the result. The group's offsets "
                                         + "are unchanged.")
                         .accepts(TrialBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(ConsumerTrial.class), MemberResource::consume),
+                        .responds(ConsumerTrial.class, MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",
                                 "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or "
@@ -61,27 +60,24 @@ public final class MemberResource {
                         .responds(ResponseSchema.NOTHING, MemberResource::mode));
     }
 
-    private static void describe(HttpCall httpCall) {
-        boolean withThreads = httpCall.get(THREADS, false);
-        httpCall.respondSlowly(
-                admin -> admin.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
+    private static void describe(HttpCall call) {
+        boolean withThreads = call.get(THREADS, false);
+        call.respondSlowly(admin -> admin.members().describe(call.path("group"), call.path("client"), withThreads));
     }
 
-    private static void consume(HttpCall httpCall) {
-        TrialBody body = httpCall.body(TrialBody.class);
+    private static void consume(HttpCall call) {
+        TrialBody body = call.body(TrialBody.class);
         if (body.topic == null || body.id == null) {
-            throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
+            throw ProblemException.invalid("topic, id", "missing", "both, of a message");
         }
-        httpCall.respond(
-                admin -> admin.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
+        call.respond(admin -> admin.members().consume(call.path("group"), call.path("client"), body.topic, body.id));
     }
 
-    private static void mode(HttpCall httpCall) {
-        ModeBody body = httpCall.body(ModeBody.class);
+    private static void mode(HttpCall call) {
+        ModeBody body = call.body(ModeBody.class);
         if (body.topic == null || body.mode == null) {
-            throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
+            throw ProblemException.invalid("topic, mode", "missing", "both; offset or lease as mode");
         }
-        httpCall.respondNoContent(
-                admin -> admin.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
+        call.respondNoContent(admin -> admin.members().setMode(call.path("group"), body.topic, body.mode, body.shared));
     }
 }

@@ -42,7 +42,7 @@ final class MessageExport {
      */
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
 
-    private final HttpCall httpCall;
+    private final HttpCall call;
     private final BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages;
     private final boolean hasBrokerColumn;
     private final Format format;
@@ -54,12 +54,12 @@ final class MessageExport {
         CSV
     }
 
-    MessageExport(HttpCall httpCall, BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages) {
-        this.httpCall = httpCall;
-        this.hasBrokerColumn = httpCall.hasShards();
+    MessageExport(HttpCall call, BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages) {
+        this.call = call;
+        this.hasBrokerColumn = call.hasShards();
         this.pages = pages;
-        this.format = httpCall.get(FORMAT, Format.JSON_LINES);
-        this.remaining = httpCall.get(COUNT_MAX, Long.MAX_VALUE);
+        this.format = call.get(FORMAT, Format.JSON_LINES);
+        this.remaining = call.get(COUNT_MAX, Long.MAX_VALUE);
     }
 
     /**
@@ -69,15 +69,15 @@ final class MessageExport {
     void start(String name) {
         next("", page -> {
             boolean isCsv = format == Format.CSV;
-            httpCall.response()
+            call.response()
                     .setChunked(true)
                     .putHeader("Content-Type", isCsv ? "text/csv; charset=utf-8" : "application/jsonl")
                     .putHeader(
                             "Content-Disposition",
                             "attachment; filename=\"" + name.replaceAll("[^A-Za-z0-9._-]", "_")
                                     + (isCsv ? ".csv\"" : ".jsonl\""));
-            if (httpCall.isHead()) {
-                httpCall.response().end();
+            if (call.isHead()) {
+                call.response().end();
                 return;
             }
             write("", page, isCsv ? BYTE_ORDER_MARK + HEADER + (hasBrokerColumn ? ",broker" : "") + "\r\n" : "");
@@ -90,15 +90,15 @@ final class MessageExport {
      */
     private void next(String cursor, Consumer<Page<MessageJson>> then) {
         int limit = (int) Math.max(1, Math.min(PAGE, remaining));
-        httpCall.execute(
+        call.execute(
                 admin -> pages.apply(admin, new Page.Request(cursor, limit))
                         .map(message -> MessageJson.of(message, null)),
                 page -> {
-                    if (!httpCall.missingShards().isEmpty()) {
+                    if (!call.missingShards().isEmpty()) {
                         throw new AdminException(
                                 AdminException.Kind.UNAVAILABLE,
                                 AdminException.SHARD_UNREACHABLE,
-                                "missing: " + httpCall.missingShards() + "; try again in a moment");
+                                "missing: " + call.missingShards() + "; try again in a moment");
                     }
                     then.accept(page);
                 });
@@ -106,17 +106,17 @@ final class MessageExport {
 
     /** @param cursor the cursor that the page was read with */
     private void write(String cursor, Page<MessageJson> page, String head) {
-        HttpServerResponse response = httpCall.response();
+        HttpServerResponse response = call.response();
         if (response.closed() || response.ended()) {
             return;
         }
         Buffer part = Buffer.buffer(head);
         page.items().stream().limit(remaining).forEach(message -> append(part, message));
-        Future<Void> flushed = httpCall.tryWrite(part);
+        Future<Void> flushed = call.tryWrite(part);
         // No memory is available for the write. The page is dropped and read again later, so that a waiting export
         // holds no memory.
         if (flushed == null) {
-            httpCall.loop().owner().setTimer(RETRY_MS, fired -> next(cursor, again -> write(cursor, again, head)));
+            call.loop().owner().setTimer(RETRY_MS, fired -> next(cursor, again -> write(cursor, again, head)));
             return;
         }
         remaining -= page.items().size();

@@ -1,17 +1,18 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.http.api.DeadLetterResource.EditBody;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RequiredRole;
-import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +39,10 @@ public final class MessageResource {
     private static final Parameter<String> KEY = Parameter.text(
             "key",
             "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
-    private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
-    private static final Parameter<String> SQL =
+    static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
+    static final Parameter<String> SQL =
             Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
-    private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only messages whose body contains this text.");
+    static final Parameter<String> TEXT = Parameter.text("text", "Only messages whose body contains this text.");
     static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
@@ -63,107 +63,69 @@ public final class MessageResource {
                                 MESSAGES,
                                 "Browses the messages of a topic. With a filter, a page may be empty and still have a "
                                         + "next page, because each request scans a limited number of messages.")
-                        .with(
-                                ORDER,
-                                PARTITION,
-                                OFFSET,
-                                FROM,
-                                TO,
-                                KEY,
-                                TAG,
-                                SQL,
-                                TEXT,
-                                BODY_MAX,
-                                ENCODING,
-                                HttpCall.CURSOR,
-                                HttpCall.LIMIT)
+                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, BODY_MAX, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(MessageJson.class), MessageResource::browse),
+                        .returnsPage(MessageJson.class, MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
-                        .with(
-                                ORDER,
-                                PARTITION,
-                                OFFSET,
-                                FROM,
-                                TO,
-                                KEY,
-                                TAG,
-                                SQL,
-                                TEXT,
-                                MessageExport.FORMAT,
-                                MessageExport.COUNT_MAX)
+                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
+                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX)
                         .requires(RequiredRole.LOGIN)
-                        .responds(MessageExport.SHAPE, httpCall -> {
-                            MessageQuery query = query(httpCall, BODY_BYTES_MAX);
-                            new MessageExport(
-                                            httpCall,
-                                            (admin, page) -> admin.messages().browse(query, page))
-                                    .start(httpCall.path("topic"));
-                        }),
+                        .responds(MessageExport.SHAPE, MessageResource::export),
                 Operation.post(
                                 MESSAGES + "/{id}/resend",
                                 "Resends a message to all groups of its topic, with optional changes. Returns the "
                                         + "position of the new message.")
-                        .accepts(DeadLetterResource.EditBody.class)
+                        .accepts(EditBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(SentMessage.class), httpCall -> {
-                            MessageAdmin.Edit edit = httpCall.body(
-                                            DeadLetterResource.EditBody.class, DeadLetterResource.EditBody.NOTHING)
-                                    .edit();
-                            httpCall.execute(
-                                    admin -> admin.messages().resend(httpCall.path("topic"), httpCall.path("id"), edit),
-                                    sent -> httpCall.json(201, sent));
-                        }),
+                        .responds(SentMessage.class, MessageResource::resend),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
                         .with(ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(MessageJson.class), MessageResource::get));
+                        .returns(MessageJson.class, MessageResource::get));
     }
 
-    private static void browse(HttpCall httpCall) {
-        String topic = httpCall.path("topic");
-        BodyText.Encoding encoding = httpCall.get(ENCODING);
-        Page.Request page = httpCall.page();
-        int bodyMax = httpCall.get(BODY_MAX, BODY_BYTES_MAX);
-        String key = httpCall.get(KEY);
-        if (key != null && SCANNING.stream().noneMatch(httpCall::has)) {
-            httpCall.execute(
-                    admin -> new Page<>(admin.messages().byKey(topic, key, page.limit(), bodyMax), null),
-                    found -> page(httpCall, found, encoding));
-            return;
-        }
-        MessageQuery query = query(httpCall, bodyMax);
-        httpCall.execute(admin -> admin.messages().browse(query, page), found -> page(httpCall, found, encoding));
+    private static Page<MessageJson> browse(HttpCall call, AdminAreas admin) {
+        Page.Request page = call.page();
+        int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
+        String key = call.get(KEY);
+        Page<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
+                ? new Page<>(admin.messages().byKey(call.path("topic"), key, page.limit(), bodyMax), null)
+                : admin.messages().browse(query(call, bodyMax), page);
+        return json(found, call.get(ENCODING));
     }
 
-    private static MessageQuery query(HttpCall httpCall, int bodyMax) {
-        Long offset = httpCall.get(OFFSET);
-        Instant from = httpCall.get(FROM);
-        Order order = httpCall.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
+    private static void export(HttpCall call) {
+        MessageQuery query = query(call, BODY_BYTES_MAX);
+        new MessageExport(call, (admin, page) -> admin.messages().browse(query, page)).start(call.path("topic"));
+    }
+
+    private static void resend(HttpCall call) {
+        MessageAdmin.Edit edit = call.body(EditBody.class, EditBody.NOTHING).edit();
+        call.execute(
+                admin -> admin.messages().resend(call.path("topic"), call.path("id"), edit),
+                sent -> call.json(201, sent));
+    }
+
+    private static MessageQuery query(HttpCall call, int bodyMax) {
+        Long offset = call.get(OFFSET);
+        Instant from = call.get(FROM);
+        Order order = call.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
         return new MessageQuery(
-                httpCall.path("topic"),
-                httpCall.get(PARTITION),
+                call.path("topic"),
+                call.get(PARTITION),
                 order == Order.NEWEST,
                 from,
-                httpCall.get(TO),
+                call.get(TO),
                 offset,
-                new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
                 bodyMax);
     }
 
-    static void page(HttpCall httpCall, Page<MessageView> found, BodyText.@Nullable Encoding encoding) {
-        httpCall.page(new Page<>(
-                found.items().stream()
-                        .map(message -> MessageJson.of(message, encoding))
-                        .toList(),
-                found.next()));
+    static Page<MessageJson> json(Page<MessageView> found, BodyText.@Nullable Encoding encoding) {
+        return found.map(message -> MessageJson.of(message, encoding));
     }
 
-    private static void get(HttpCall httpCall) {
-        String topic = httpCall.path("topic");
-        String id = httpCall.path("id");
-        BodyText.Encoding encoding = httpCall.get(ENCODING);
-        httpCall.execute(
-                admin -> admin.messages().get(topic, id), message -> httpCall.json(MessageJson.of(message, encoding)));
+    private static MessageJson get(HttpCall call, AdminAreas admin) {
+        return MessageJson.of(admin.messages().get(call.path("topic"), call.path("id")), call.get(ENCODING));
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.http.call.BodyText;
@@ -61,12 +62,12 @@ public final class MqttResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(MQTT, "Counts MQTT connections, sessions, subscriptions and retained messages.")
-                        .responds(
-                                ResponseSchema.of(MqttAdmin.MqttCounts.class),
-                                call -> call.respond(admin -> admin.mqtt().counts())),
+                        .returns(
+                                MqttAdmin.MqttCounts.class,
+                                (call, admin) -> admin.mqtt().counts()),
                 Operation.get(SESSIONS, "Lists MQTT sessions by client id." + SHORT_PAGES)
-                        .with(PREFIX, USER, CONNECTED, HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(MqttAdmin.MqttSessionView.class), MqttResource::sessions),
+                        .with(PREFIX, USER, CONNECTED)
+                        .returnsPage(MqttAdmin.MqttSessionView.class, MqttResource::sessions),
                 Operation.delete(
                                 SESSIONS, "Disconnects a client, and deletes its session with subscriptions and queue.")
                         .with(CLIENT.required())
@@ -76,9 +77,8 @@ public final class MqttResource {
                             call.respondNoContent(admin -> admin.mqtt().deleteSession(client));
                         }),
                 Operation.get(SUBSCRIPTIONS, "Lists MQTT subscriptions by client id and filter." + SHORT_PAGES)
-                        .with(CLIENT, TOPIC, HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(
-                                ResponseSchema.page(MqttAdmin.MqttSubscriptionView.class), MqttResource::subscriptions),
+                        .with(CLIENT, TOPIC)
+                        .returnsPage(MqttAdmin.MqttSubscriptionView.class, MqttResource::subscriptions),
                 Operation.delete(SUBSCRIPTIONS, "Deletes one subscription. The client is not notified.")
                         .with(CLIENT.required(), FILTER.required())
                         .audited()
@@ -88,39 +88,34 @@ public final class MqttResource {
                             call.respondNoContent(admin -> admin.mqtt().deleteSubscription(client, filter));
                         }),
                 Operation.get(RETAINED, "Lists retained MQTT messages by topic name." + SHORT_PAGES)
-                        .with(FILTER, BODY_MAX, HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(RetainedJson.class), MqttResource::retained),
+                        .with(FILTER, BODY_MAX)
+                        .returnsPage(RetainedJson.class, MqttResource::retained),
                 Operation.delete(
                                 RETAINED,
                                 "Deletes up to 10,000 retained messages that match a filter. Repeat it with the cursor while"
                                         + " the response has a next property.")
                         .with(FILTER.required(), HttpCall.CURSOR)
                         .audited()
-                        .responds(ResponseSchema.of(MqttAdmin.RetainedDeletion.class), call -> {
+                        .responds(MqttAdmin.RetainedDeletion.class, call -> {
                             String filter = call.require(FILTER);
                             String after = call.get(HttpCall.CURSOR, "");
                             call.respond(admin -> admin.mqtt().deleteRetained(filter, after));
                         }));
     }
 
-    private static void sessions(HttpCall call) {
+    private static Page<MqttAdmin.MqttSessionView> sessions(HttpCall call, AdminAreas admin) {
         var query = new MqttAdmin.SessionQuery(call.get(PREFIX, ""), call.get(USER, ""), call.get(CONNECTED));
-        Page.Request page = call.page();
-        call.respondPage(admin -> admin.mqtt().sessions(query, page));
+        return admin.mqtt().sessions(query, call.page());
     }
 
-    private static void subscriptions(HttpCall call) {
-        String client = call.get(CLIENT, "");
-        String topic = call.get(TOPIC, "");
-        Page.Request page = call.page();
-        call.respondPage(admin -> admin.mqtt().subscriptions(client, topic, page));
+    private static Page<MqttAdmin.MqttSubscriptionView> subscriptions(HttpCall call, AdminAreas admin) {
+        return admin.mqtt().subscriptions(call.get(CLIENT, ""), call.get(TOPIC, ""), call.page());
     }
 
-    private static void retained(HttpCall call) {
-        String filter = call.get(FILTER, "#");
+    private static Page<RetainedJson> retained(HttpCall call, AdminAreas admin) {
         int bodyBytesMax = call.get(BODY_MAX, BODY_BYTES_DEFAULT);
-        Page.Request page = call.page();
-        call.respondPage(
-                admin -> admin.mqtt().retained(filter, bodyBytesMax, page).map(RetainedJson::of));
+        return admin.mqtt()
+                .retained(call.get(FILTER, "#"), bodyBytesMax, call.page())
+                .map(RetainedJson::of);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.http.call.HttpCall;
@@ -9,13 +10,13 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for messages that are not visible yet: scheduled messages and pending transactions. */
 public final class PendingMessageResource {
     private static final String TIMED = HttpCall.BASE + "/timed-messages";
     private static final String TRANSACTIONS = HttpCall.BASE + "/transactions";
-    private static final int LIMIT_DEFAULT = 50;
     private static final Parameter<String> TOPIC = Parameter.text("topic", "Only messages for this topic.");
     private static final Parameter<Long> TRANSACTION = Parameter.count("transaction", "The transaction's id.");
 
@@ -85,66 +86,54 @@ public final class PendingMessageResource {
         return List.of(
                 Operation.get(TIMED, "Lists the scheduled messages that are due next.")
                         .with(TOPIC, HttpCall.LIMIT)
-                        .responds(ResponseSchema.list(TimedJson.class), PendingMessageResource::timed),
+                        .returnsList(TimedJson.class, PendingMessageResource::timed),
                 Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
-                        .responds(
-                                ResponseSchema.list(TimedCount.class),
-                                httpCall -> httpCall.respondList(admin -> admin.timers().counts().entrySet().stream()
+                        .returnsList(
+                                TimedCount.class,
+                                (call, admin) -> admin.timers().counts().entrySet().stream()
                                         .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
-                                        .toList())),
+                                        .toList()),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .audited()
-                        .responds(
-                                ResponseSchema.NOTHING,
-                                httpCall -> httpCall.respondNoContent(
-                                        admin -> admin.timers().cancel(httpCall.path("handle")))),
+                        .returnsNothing((call, admin) -> admin.timers().cancel(call.path("handle"))),
                 Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .accepts(MoveBody.class)
                         .audited()
                         .responds(ResponseSchema.NOTHING, PendingMessageResource::move),
                 Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
-                        .responds(ResponseSchema.list(TransactionJson.class), PendingMessageResource::transactions),
+                        .returnsList(TransactionJson.class, PendingMessageResource::transactions),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/commit",
                                 "Commits a transaction, making its message visible to consumers.")
                         .audited()
-                        .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, true)),
+                        .responds(ResponseSchema.NOTHING, call -> end(call, TransactionAdmin::commit)),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/rollback",
                                 "Rolls back a transaction, discarding its message.")
                         .audited()
-                        .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, false)));
+                        .responds(ResponseSchema.NOTHING, call -> end(call, TransactionAdmin::rollBack)));
     }
 
-    private static void timed(HttpCall httpCall) {
-        String topic = httpCall.get(TOPIC, "");
-        int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(admin -> admin.timers().next(topic, "", limit).messages().stream()
+    private static List<TimedJson> timed(HttpCall call, AdminAreas admin) {
+        return admin.timers().next(call.get(TOPIC, ""), "", call.page().limit()).messages().stream()
                 .map(TimedJson::of)
-                .toList());
+                .toList();
     }
 
-    private static void move(HttpCall httpCall) {
-        Instant deliverAt = httpCall.body(MoveBody.class, MoveBody.NOW).deliverAt();
-        httpCall.respondNoContent(admin -> admin.timers().move(httpCall.path("handle"), deliverAt));
+    private static void move(HttpCall call) {
+        Instant deliverAt = call.body(MoveBody.class, MoveBody.NOW).deliverAt();
+        call.respondNoContent(admin -> admin.timers().move(call.path("handle"), deliverAt));
     }
 
-    private static void transactions(HttpCall httpCall) {
-        int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(admin -> admin.transactions().list(limit).stream()
+    private static List<TransactionJson> transactions(HttpCall call, AdminAreas admin) {
+        return admin.transactions().list(call.page().limit()).stream()
                 .map(TransactionJson::of)
-                .toList());
+                .toList();
     }
 
-    private static void endTransaction(HttpCall httpCall, boolean commit) {
-        long id = TRANSACTION.parse(httpCall.path("transaction"));
-        httpCall.respondNoContent(admin -> {
-            if (commit) {
-                admin.transactions().commit(id);
-            } else {
-                admin.transactions().rollBack(id);
-            }
-        });
+    private static void end(HttpCall call, BiConsumer<TransactionAdmin, Long> decision) {
+        long id = TRANSACTION.parse(call.path("transaction"));
+        call.respondNoContent(admin -> decision.accept(admin.transactions(), id));
     }
 }

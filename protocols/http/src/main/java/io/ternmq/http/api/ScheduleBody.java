@@ -10,7 +10,6 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,8 +70,7 @@ public record ScheduleBody(
 
     ScheduleAdmin.Schedule schedule(String scheduleName) {
         if (name != null && !name.equals(scheduleName)) {
-            throw new ProblemException(
-                    Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
+            throw ProblemException.invalid("name", name, "none, or " + scheduleName + " as in the path");
         }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
         put(all, PropertyNames.KEYS, MessageJson.storedKeys(key, keys));
@@ -104,17 +102,13 @@ public record ScheduleBody(
         requireAbsent("every", cron == null ? null : text, "cron");
         requireAbsent("form", form, "every");
         requireAbsent("timeZone", timeZone, "every");
-        Duration interval = TimeText.duration(text);
-        if (interval == null) {
-            throw new ProblemException(Problem.invalidValue("every", text, "a duration such as 10m or PT1H30M"));
-        }
-        return interval.toMillis();
+        return TimeText.require("every", text, "a duration such as 10m or PT1H30M")
+                .toMillis();
     }
 
     private static void requireAbsent(String field, @Nullable Object value, String conflictingField) {
         if (value != null) {
-            throw new ProblemException(
-                    Problem.invalidValue(field, value.toString(), "none, as " + conflictingField + " is given"));
+            throw ProblemException.invalid(field, value.toString(), "none, as " + conflictingField + " is given");
         }
     }
 

@@ -1,12 +1,12 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.CronForm;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -35,72 +35,58 @@ public final class ScheduleResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(SCHEDULES, "Lists schedules with their next fire times.")
-                        .with(TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(ScheduleJson.class), ScheduleResource::list),
+                        .with(TEXT)
+                        .returnsPage(ScheduleJson.class, ScheduleResource::list),
                 Operation.get(SCHEDULE, "Shows a schedule, its next fire times and the outcome of its last run.")
-                        .responds(
-                                ResponseSchema.of(ScheduleJson.class),
-                                httpCall -> respond(httpCall, ScheduleAdmin::get)),
+                        .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::get)),
                 Operation.put(
                                 SCHEDULE,
                                 "Creates or replaces a schedule, which sends a message by cron expression or at fixed "
                                         + "intervals.")
                         .accepts(ScheduleBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> {
+                        .responds(ScheduleJson.class, call -> {
                             ScheduleAdmin.Schedule schedule =
-                                    httpCall.body(ScheduleBody.class).schedule(httpCall.path("schedule"));
-                            respond(httpCall, (schedules, name) -> {
-                                httpCall.checkCreateOnly(() -> schedules.get(name));
+                                    call.body(ScheduleBody.class).schedule(call.path("schedule"));
+                            respond(call, (schedules, name) -> {
+                                call.checkCreateOnly(() -> schedules.get(name));
                                 return schedules.put(schedule);
                             });
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(ScheduleJson.class),
-                                httpCall -> respond(httpCall, ScheduleAdmin::delete)),
+                        .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::delete)),
                 Operation.post(SCHEDULE + "/pause", "Pauses a schedule until it is resumed.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(ScheduleJson.class),
-                                httpCall -> respond(httpCall, ScheduleAdmin::pause)),
+                        .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::pause)),
                 Operation.post(SCHEDULE + "/resume", "Resumes a schedule at its next fire time.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(ScheduleJson.class),
-                                httpCall -> respond(httpCall, ScheduleAdmin::resume)),
+                        .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::resume)),
                 Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, in addition to its regular runs.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(ScheduleJson.class),
-                                httpCall -> respond(httpCall, ScheduleAdmin::run)),
+                        .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::run)),
                 Operation.get(
                                 HttpCall.BASE + "/schedule-times",
                                 "Returns the next fire times of a cron expression without creating a schedule.")
                         .with(CRON, FORM, ZONE, COUNT)
-                        .responds(ResponseSchema.list(Instant.class), ScheduleResource::times));
+                        .returnsList(Instant.class, ScheduleResource::times));
     }
 
-    private static void respond(HttpCall httpCall, BiFunction<ScheduleAdmin, String, ScheduleAdmin.Status> request) {
-        httpCall.respond(admin -> ScheduleJson.of(request.apply(admin.schedules(), httpCall.path("schedule"))));
+    private static void respond(HttpCall call, BiFunction<ScheduleAdmin, String, ScheduleAdmin.Status> request) {
+        call.respond(admin -> ScheduleJson.of(request.apply(admin.schedules(), call.path("schedule"))));
     }
 
-    private static void list(HttpCall httpCall) {
-        String text = httpCall.get(TEXT, "");
-        var page = httpCall.page();
-        httpCall.respondPage(admin -> Page.byName(
-                admin.schedules().list().stream()
-                        .filter(status -> status.schedule().name().contains(text))
-                        .map(ScheduleJson::of)
-                        .toList(),
-                ScheduleJson::name,
-                page));
+    private static Page<ScheduleJson> list(HttpCall call, AdminAreas admin) {
+        String text = call.get(TEXT, "");
+        List<ScheduleJson> matching = admin.schedules().list().stream()
+                .filter(status -> status.schedule().name().contains(text))
+                .map(ScheduleJson::of)
+                .toList();
+        return Page.byName(matching, ScheduleJson::name, call.page());
     }
 
-    private static void times(HttpCall httpCall) {
-        var cron = new ScheduleAdmin.CronTiming(httpCall.require(CRON), httpCall.require(FORM), httpCall.get(ZONE));
-        int count = httpCall.get(COUNT, COUNT_DEFAULT);
-        httpCall.respondList(admin -> admin.schedules().times(cron, count));
+    private static List<Instant> times(HttpCall call, AdminAreas admin) {
+        var cron = new ScheduleAdmin.CronTiming(call.require(CRON), call.require(FORM), call.get(ZONE));
+        return admin.schedules().times(cron, call.get(COUNT, COUNT_DEFAULT));
     }
 }

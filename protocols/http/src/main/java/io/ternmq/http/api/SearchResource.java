@@ -1,14 +1,13 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.Page;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
-import java.util.Map;
 
 /** REST resource that finds messages by id or key across all topics. */
 public final class SearchResource {
@@ -27,15 +26,12 @@ public final class SearchResource {
                 .responds(ResponseSchema.list(MessageJson.class), SearchResource::find));
     }
 
-    private static void find(HttpCall httpCall) {
-        String text = httpCall.get(TEXT, "").strip();
+    private static void find(HttpCall call) {
+        String text = call.get(TEXT, "").strip();
         if (text.isEmpty()) {
-            throw new ProblemException(Problem.invalidValue("text", "missing", "a message's id or key"));
+            throw ProblemException.invalid("text", "missing", "a message's id or key");
         }
-        httpCall.execute(
-                admin -> admin.messages().search(text, FOUND_MAX, BODY_BYTES_MAX),
-                found -> httpCall.json(Map.of(
-                        "items",
-                        found.stream().map(one -> MessageJson.of(one, null)).toList())));
+        call.respond(admin ->
+                MessageResource.json(new Page<>(admin.messages().search(text, FOUND_MAX, BODY_BYTES_MAX), null), null));
     }
 }

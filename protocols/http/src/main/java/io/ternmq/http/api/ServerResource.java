@@ -36,38 +36,38 @@ public final class ServerResource {
     public List<Operation> operations() {
         return List.of(
                 Operation.get(HttpCall.BASE + "/server", "Returns the server's identity.")
-                        .responds(ResponseSchema.of(Identity.class), httpCall -> httpCall.json(identity)),
+                        .responds(Identity.class, call -> call.json(identity)),
                 Operation.get(HttpCall.BASE + "/storage", "Returns what uses the disk or the database.")
-                        .responds(
-                                ResponseSchema.of(StorageUse.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.monitor().storage()))
+                        .returns(
+                                StorageUse.class,
+                                (call, admin) -> admin.monitor().storage())
                         .perShard(),
-                Operation.get(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog.")
-                        .responds(
-                                ResponseSchema.of(Stats.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.monitor().stats()))
-                        .perShard(),
+                stats(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog."),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
                         .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape)
                         .perShard());
     }
 
-    private void scrape(HttpCall httpCall) {
-        String accept = httpCall.request().getHeader("Accept");
-        String acceptEncoding = httpCall.request().getHeader("Accept-Encoding");
-        httpCall.execute(
+    static Operation stats(String path, String summary) {
+        return Operation.get(path, summary)
+                .returns(Stats.class, (call, admin) -> admin.monitor().stats())
+                .perShard();
+    }
+
+    private void scrape(HttpCall call) {
+        String accept = call.request().getHeader("Accept");
+        String acceptEncoding = call.request().getHeader("Accept-Encoding");
+        call.execute(
                 admin -> metrics.scrape(
                         admin.monitor().metrics(),
-                        !httpCall.has(HttpCall.BROKER),
+                        !call.has(HttpCall.BROKER),
                         accept,
                         acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
                 exposition -> {
                     if (exposition.isCompressed()) {
-                        httpCall.response().putHeader("Content-Encoding", "gzip");
+                        call.response().putHeader("Content-Encoding", "gzip");
                     }
-                    httpCall.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
+                    call.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
                 });
     }
 }

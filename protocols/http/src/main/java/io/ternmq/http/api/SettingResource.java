@@ -3,7 +3,6 @@ package io.ternmq.http.api;
 import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
@@ -26,24 +25,23 @@ public final class SettingResource {
                 Operation.get(SETTINGS, "Lists this node's settings with the source of each value.")
                         .responds(
                                 ResponseSchema.list(SettingView.class),
-                                httpCall -> httpCall.json(Map.of("items", settings.get()))),
+                                call -> call.json(Map.of("items", settings.get()))),
                 Operation.put(SETTING, "Changes a setting on all nodes, without a restart.")
                         .accepts(SettingBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(SettingView.class), SettingResource::set),
+                        .responds(SettingView.class, SettingResource::set),
                 Operation.delete(SETTING, "Resets a setting to the configured value.")
                         .audited()
-                        .responds(
-                                ResponseSchema.of(SettingView.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.settings().reset(httpCall.path("setting")))));
+                        .returns(
+                                SettingView.class,
+                                (call, admin) -> admin.settings().reset(call.path("setting"))));
     }
 
-    private static void set(HttpCall httpCall) {
-        String value = httpCall.body(SettingBody.class).value;
+    private static void set(HttpCall call) {
+        String value = call.body(SettingBody.class).value;
         if (value == null) {
-            throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
+            throw ProblemException.invalid("value", "missing", "a string");
         }
-        httpCall.respond(admin -> admin.settings().set(httpCall.path("setting"), value));
+        call.respond(admin -> admin.settings().set(call.path("setting"), value));
     }
 }

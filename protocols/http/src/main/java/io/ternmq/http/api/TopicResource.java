@@ -1,15 +1,15 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
-import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,78 +55,68 @@ public final class TopicResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPIC + "/groups", "Lists the groups that have consumed the topic.")
-                        .responds(
-                                ResponseSchema.list(TopicAdmin.TopicGroup.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.topics().groups(httpCall.path("topic")))),
+                        .returnsList(
+                                TopicAdmin.TopicGroup.class,
+                                (call, admin) -> admin.topics().groups(call.path("topic"))),
                 Operation.get(TOPICS, "Lists topics.")
-                        .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(TEXT, ALL, SORT)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(TopicView.class), TopicResource::list),
+                        .returnsPage(TopicView.class, TopicResource::list),
                 Operation.post(TOPICS, "Creates a topic.")
                         .accepts(TopicBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(TopicView.class), TopicResource::create),
+                        .responds(TopicView.class, TopicResource::create),
                 Operation.get(TOPIC, "Shows a topic.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
-                                ResponseSchema.of(TopicView.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.topics().get(httpCall.path("topic")))),
+                                TopicView.class,
+                                call -> call.respond(admin -> admin.topics().get(call.path("topic")))),
                 Operation.put(
                                 TOPIC,
                                 "Creates a topic, or updates the given properties; partitions can be added while clients "
                                         + "are running.")
                         .accepts(TopicBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(TopicView.class), TopicResource::put),
+                        .responds(TopicView.class, TopicResource::put),
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
-                                ResponseSchema.of(TopicView.class),
-                                httpCall ->
-                                        httpCall.respond(admin -> admin.topics().delete(httpCall.path("topic")))),
+                                TopicView.class,
+                                call -> call.respond(admin -> admin.topics().delete(call.path("topic")))),
                 Operation.post(
                                 TOPIC + "/purge",
                                 "Deletes a topic's stored messages; the topic, its offsets and its delayed messages stay.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                ResponseSchema.of(TopicPurge.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> new TopicPurge(admin.topics().purge(httpCall.path("topic"))))),
+                        .returns(
+                                TopicPurge.class,
+                                (call, admin) -> new TopicPurge(admin.topics().purge(call.path("topic")))),
                 Operation.get(
                                 TOPIC + "/partitions",
                                 "Lists the partitions of a topic with their offset and time ranges.")
-                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.page(PartitionView.class), TopicResource::partitions));
+                        .returnsPage(
+                                PartitionView.class,
+                                (call, admin) -> admin.topics().partitions(call.path("topic"), call.page())));
     }
 
-    private static void list(HttpCall httpCall) {
-        TopicAdmin.Selection selection = new TopicAdmin.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
-        TopicAdmin.Sort sort = httpCall.get(SORT, TopicAdmin.Sort.NAME);
-        var page = httpCall.page();
-        httpCall.respondPage(admin -> admin.topics().list(selection, sort, page));
+    private static Page<TopicView> list(HttpCall call, AdminAreas admin) {
+        var selection = new TopicAdmin.Selection(call.get(TEXT, ""), call.get(ALL, false));
+        return admin.topics().list(selection, call.get(SORT, TopicAdmin.Sort.NAME), call.page());
     }
 
-    private static void create(HttpCall httpCall) {
-        TopicBody body = httpCall.body(TopicBody.class);
+    private static void create(HttpCall call) {
+        TopicBody body = call.body(TopicBody.class);
         if (body.name == null) {
-            throw new ProblemException(Problem.invalidValue("name", "missing", "the topic's name"));
+            throw ProblemException.invalid("name", "missing", "the topic's name");
         }
-        httpCall.execute(admin -> admin.topics().create(body.name, body.change()), topic -> httpCall.json(201, topic));
+        call.execute(admin -> admin.topics().create(body.name, body.change()), topic -> call.json(201, topic));
     }
 
-    private static void put(HttpCall httpCall) {
-        TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
-        httpCall.respond(admin -> {
-            httpCall.checkCreateOnly(() -> admin.topics().get(httpCall.path("topic")));
-            return admin.topics().put(httpCall.path("topic"), body.change());
+    private static void put(HttpCall call) {
+        TopicBody body = call.body(TopicBody.class, TopicBody.NOTHING);
+        call.respond(admin -> {
+            call.checkCreateOnly(() -> admin.topics().get(call.path("topic")));
+            return admin.topics().put(call.path("topic"), body.change());
         });
-    }
-
-    private static void partitions(HttpCall httpCall) {
-        var page = httpCall.page();
-        httpCall.respondPage(admin -> admin.topics().partitions(httpCall.path("topic"), page));
     }
 }

@@ -1,9 +1,10 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageTrace;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 
 /** REST resource for message traces. */
@@ -28,15 +29,12 @@ public final class TraceResource {
                         MessageResource.MESSAGES + "/{id}/trace",
                         "Traces a message: its producer, and the outcome and delivery attempts in each group.")
                 .with(MessageResource.ENCODING)
-                .responds(ResponseSchema.of(TraceJson.class), httpCall -> {
-                    var encoding = httpCall.get(MessageResource.ENCODING);
-                    httpCall.execute(
-                            admin -> admin.messages().trace(httpCall.path("topic"), httpCall.path("id")),
-                            trace -> httpCall.json(new TraceJson(
-                                    MessageJson.of(trace.message(), encoding),
-                                    trace.groups(),
-                                    trace.reports(),
-                                    trace.isReported())));
-                }));
+                .returns(TraceJson.class, TraceResource::trace));
+    }
+
+    private static TraceJson trace(HttpCall call, AdminAreas admin) {
+        MessageTrace trace = admin.messages().trace(call.path("topic"), call.path("id"));
+        MessageJson message = MessageJson.of(trace.message(), call.get(MessageResource.ENCODING));
+        return new TraceJson(message, trace.groups(), trace.reports(), trace.isReported());
     }
 }

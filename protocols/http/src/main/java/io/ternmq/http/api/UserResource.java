@@ -12,11 +12,8 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
-import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -122,16 +119,14 @@ public final class UserResource {
         return List.of(
                 Operation.get(USERS, "Lists users with their rights, without secrets.")
                         .requires(RequiredRole.ADMIN)
-                        .responds(
-                                ResponseSchema.list(AccountView.class),
-                                httpCall -> httpCall.respondList(
-                                        admin -> admin.accounts().list())),
+                        .returnsList(
+                                AccountView.class,
+                                (call, admin) -> admin.accounts().list()),
                 Operation.get(USER, "Shows a user; every user may view their own account.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                ResponseSchema.of(AccountView.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.accounts().get(httpCall.path("user")))),
+                        .returns(
+                                AccountView.class,
+                                (call, admin) -> admin.accounts().get(call.path("user"))),
                 Operation.put(
                                 USER,
                                 "Creates or updates a user. The first user must be an administrator; creating it makes "
@@ -139,40 +134,38 @@ public final class UserResource {
                         .accepts(UserBody.class)
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(ResponseSchema.of(AccountView.class), UserResource::put),
+                        .responds(AccountView.class, UserResource::put),
                 Operation.delete(
                                 USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(
-                                ResponseSchema.of(AccountView.class),
-                                httpCall -> httpCall.respond(
-                                        admin -> admin.accounts().delete(httpCall.path("user")))),
+                        .returns(
+                                AccountView.class,
+                                (call, admin) -> admin.accounts().delete(call.path("user"))),
                 Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
                         .accepts(GrantBody.class)
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(ResponseSchema.of(AccountView.class), httpCall -> {
-                            Grant grant = httpCall.body(GrantBody.class).grant();
-                            httpCall.respond(admin -> admin.accounts().grant(httpCall.path("user"), grant));
+                        .responds(AccountView.class, call -> {
+                            Grant grant = call.body(GrantBody.class).grant();
+                            call.respond(admin -> admin.accounts().grant(call.path("user"), grant));
                         }),
                 Operation.delete(GRANTS, "Revokes a user's grant on a name.")
                         .with(KIND, PATTERN)
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(ResponseSchema.of(AccountView.class), httpCall -> {
-                            Grant.Kind kind = httpCall.require(KIND);
-                            String pattern = httpCall.require(PATTERN);
-                            httpCall.respond(admin ->
-                                    admin.accounts().revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
+                        .responds(AccountView.class, call -> {
+                            Grant.Kind kind = call.require(KIND);
+                            String pattern = call.require(PATTERN);
+                            call.respond(admin ->
+                                    admin.accounts().revoke(call.path("user"), new Grant.Resource(kind, pattern)));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
                         .requires(RequiredRole.ADMIN)
-                        .responds(ResponseSchema.list(TokenView.class), httpCall -> {
-                            String user = httpCall.get(OF_USER);
-                            httpCall.respondList(admin -> admin.accounts().tokens(user));
-                        }),
+                        .returnsList(
+                                TokenView.class,
+                                (call, admin) -> admin.accounts().tokens(call.get(OF_USER))),
                 Operation.post(
                                 TOKENS,
                                 "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is "
@@ -180,46 +173,34 @@ public final class UserResource {
                         .accepts(TokenBody.class)
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(ResponseSchema.of(NewToken.class), UserResource::createToken),
+                        .responds(NewToken.class, UserResource::createToken),
                 Operation.delete(
                                 TOKENS + "/{token}",
                                 "Deletes a token by its id; requests that use it are rejected immediately.")
                         .requires(RequiredRole.ADMIN)
                         .audited()
-                        .responds(
-                                ResponseSchema.NOTHING,
-                                httpCall -> httpCall.respondNoContent(
-                                        admin -> admin.accounts().deleteToken(httpCall.path("token")))));
+                        .returnsNothing((call, admin) -> admin.accounts().deleteToken(call.path("token"))));
     }
 
-    private static void put(HttpCall httpCall) {
-        AccountChange change = httpCall.body(UserBody.class).change();
-        httpCall.respond(admin -> {
-            httpCall.checkCreateOnly(() -> admin.accounts().get(httpCall.path("user")));
-            return admin.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT);
+    private static void put(HttpCall call) {
+        AccountChange change = call.body(UserBody.class).change();
+        call.respond(admin -> {
+            call.checkCreateOnly(() -> admin.accounts().get(call.path("user")));
+            return admin.accounts().put(call.path("user"), change, AccountAdmin.Mode.PUT);
         });
     }
 
-    private static void createToken(HttpCall httpCall) {
-        TokenBody body = httpCall.body(TokenBody.class);
+    private static void createToken(HttpCall call) {
+        TokenBody body = call.body(TokenBody.class);
         String user = Problem.require("user", body.user, "the name of a user");
         String label = Objects.requireNonNullElse(body.label, "");
-        Duration lifetime = body.expiresIn == null ? null : TimeText.duration(body.expiresIn);
-        if (body.expiresIn != null && lifetime == null) {
-            throw new ProblemException(Problem.invalidValue("expiresIn", body.expiresIn, "a duration such as 90d"));
-        }
-        Instant end = lifetime == null
+        Instant end = body.expiresIn == null
                 ? null
-                : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
-        httpCall.execute(
-                admin -> {
-                    AccountAdmin.NewToken created = admin.accounts().createToken(user, label, end);
-                    return new NewToken(
-                            created.token(),
-                            created.view().id(),
-                            created.view().user(),
-                            created.view().expiresAt());
-                },
-                created -> httpCall.json(201, created));
+                : Instant.ofEpochMilli(call.timeMs())
+                        .plus(TimeText.require("expiresIn", body.expiresIn, "a duration such as 90d"));
+        call.execute(admin -> admin.accounts().createToken(user, label, end), created -> {
+            TokenView view = created.view();
+            call.json(201, new NewToken(created.token(), view.id(), view.user(), view.expiresAt()));
+        });
     }
 }

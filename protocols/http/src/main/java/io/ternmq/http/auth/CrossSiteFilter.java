@@ -98,13 +98,6 @@ public final class CrossSiteFilter {
     }
 
     private static Problem rejection(String header, String value, String expected) {
-        return new Problem(
-                "urn:ternmq:problem:foreign-page",
-                "Cross-site request rejected",
-                403,
-                header + ": " + value + " (expected: " + expected + ")",
-                header,
-                value,
-                expected);
+        return Problem.of(403, "foreign-page", "Cross-site request rejected", header, value, expected);
     }
 }

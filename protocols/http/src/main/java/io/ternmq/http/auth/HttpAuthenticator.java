@@ -18,14 +18,14 @@ public final class HttpAuthenticator {
     private static final String BEARER = "Bearer ";
 
     private final @Nullable ServerToken serverToken;
-    private final SessionCookies sessionCookies;
+    private final SessionCookies cookies;
     private final Authenticator authentication;
 
     /** @param serverToken the server token; null if only local clients can connect */
     public HttpAuthenticator(
-            @Nullable ServerToken serverToken, SessionCookies sessionCookies, Authenticator authentication) {
+            @Nullable ServerToken serverToken, SessionCookies cookies, Authenticator authentication) {
         this.serverToken = serverToken;
-        this.sessionCookies = sessionCookies;
+        this.cookies = cookies;
         this.authentication = authentication;
     }
 
@@ -40,7 +40,7 @@ public final class HttpAuthenticator {
             Principal principal = authenticateBearer(from, authorization);
             return new CallerIdentity(() -> authentication.current(principal), principal.name());
         }
-        SessionCookies.Session session = sessionCookies.find(request);
+        SessionCookies.Session session = cookies.find(request);
         if (session == null) {
             return new CallerIdentity(this::anonymous, "");
         }

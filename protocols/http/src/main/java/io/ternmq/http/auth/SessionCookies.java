@@ -66,28 +66,28 @@ public final class SessionCookies {
     }
 
     /** Starts a session by setting its cookie. */
-    public void begin(Session session, HttpCall httpCall) {
+    public void begin(Session session, HttpCall call) {
         long endS = (clockMs.getAsLong() + LIFETIME.toMillis()) / 1_000;
         String subject = (session.isUser ? USER : TOKEN) + session.name;
         String text = endS + "." + encode(subject.getBytes(StandardCharsets.UTF_8));
-        set(text + "." + encode(sign(text, session)), LIFETIME.toSeconds(), httpCall);
+        set(text + "." + encode(sign(text, session)), LIFETIME.toSeconds(), call);
     }
 
     /** Ends the session by expiring its cookie. */
-    public void end(HttpCall httpCall) {
-        set("", 0, httpCall);
+    public void end(HttpCall call) {
+        set("", 0, call);
     }
 
     /** Sets the cookie, marked Secure if the client uses TLS. */
-    private static void set(String value, long ageS, HttpCall httpCall) {
+    private static void set(String value, long ageS, HttpCall call) {
         // The browser's Origin header shows whether the page uses TLS, even behind a proxy whose forwarding headers
         // are not trusted.
-        boolean isSecure = httpCall.origin().isSecure()
-                || Objects.requireNonNullElse(httpCall.request().getHeader("Origin"), "")
+        boolean isSecure = call.origin().isSecure()
+                || Objects.requireNonNullElse(call.request().getHeader("Origin"), "")
                         .startsWith("https://");
-        httpCall.response()
+        call.response()
                 .addCookie(Cookie.cookie(COOKIE, value)
-                        .setPath(httpCall.origin().prefix() + "/")
+                        .setPath(call.origin().prefix() + "/")
                         .setHttpOnly(true)
                         .setSameSite(CookieSameSite.STRICT)
                         .setSecure(isSecure)

@@ -43,15 +43,13 @@ public record BodyText(Encoding encoding, Object value) {
             return body.bytes();
         }
         if (!body.isString()) {
-            throw new ProblemException(
-                    Problem.invalidValue("body", "not a string", "a string, or \"encoding\": \"json\""));
+            throw ProblemException.invalid("body", "not a string", "a string, or \"encoding\": \"json\"");
         }
         byte[] text = body.unescaped();
         try {
             return encoding == Encoding.BASE64 ? Base64.getDecoder().decode(text) : text;
         } catch (IllegalArgumentException e) {
-            throw new ProblemException(
-                    Problem.invalidValue("body", "invalid Base64", "Base64, as the encoding specifies"));
+            throw ProblemException.invalid("body", "invalid Base64", "Base64, as the encoding specifies");
         }
     }
 

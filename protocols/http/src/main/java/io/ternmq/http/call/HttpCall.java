@@ -17,13 +17,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,8 +125,8 @@ public final class HttpCall {
                         || !EMPTY_BODY
                                 .matcher(new String(body, StandardCharsets.UTF_8))
                                 .matches())) {
-            throw new ProblemException(Problem.invalidValue(
-                    "body", body.length + " bytes", "none; this operation takes its parameters in the query"));
+            throw ProblemException.invalid(
+                    "body", body.length + " bytes", "none; this operation takes its parameters in the query");
         }
     }
 
@@ -243,24 +242,23 @@ public final class HttpCall {
      *
      * @param lookup throws {@link AdminException.Kind#NOT_FOUND} if the resource does not exist
      */
-    public void checkCreateOnly(Runnable lookup) {
-        if (!"*".equals(request().getHeader("If-None-Match"))) {
-            return;
+    public void checkCreateOnly(Supplier<?> lookup) {
+        if ("*".equals(request().getHeader("If-None-Match"))
+                && AdminException.ifFound(lookup).isPresent()) {
+            throw new AdminException(AdminException.Kind.INVALID, Problem.EXISTS, "this name is already in use");
         }
-        try {
-            lookup.run();
-        } catch (AdminException rejection) {
-            if (rejection.kind() == AdminException.Kind.NOT_FOUND) {
-                return;
-            }
-            throw rejection;
-        }
-        throw new AdminException(AdminException.Kind.INVALID, Problem.EXISTS, "this name is already in use");
     }
 
-    /** Runs an admin request and responds with its result as JSON. */
+    /**
+     * Runs an admin request and responds with its result as JSON. The request of a GET may read the query itself,
+     * because a read has no effect, and unread parameters are still rejected before the response.
+     */
     public void respond(Function<AdminAreas, ?> request) {
-        execute(request, this::json);
+        if (isRead()) {
+            submit(true, onShard(request), this::json, this::problem);
+        } else {
+            execute(request, this::json);
+        }
     }
 
     /** Runs an admin request that has no result and responds with 204 No Content. */
@@ -273,26 +271,6 @@ public final class HttpCall {
                 done -> noContent());
     }
 
-    /** Runs an admin request and responds with the resulting list. */
-    public void respondList(Function<AdminAreas, List<?>> request) {
-        execute(request, items -> json(Map.of("items", items)));
-    }
-
-    /** Runs an admin request and responds with the resulting page. */
-    public <T> void respondPage(Function<AdminAreas, Page<T>> request) {
-        execute(request, this::page);
-    }
-
-    /** Responds with a page. */
-    public void page(Page<?> page) {
-        Map<String, Object> responseBody = new LinkedHashMap<>();
-        responseBody.put("items", page.items());
-        if (page.next() != null) {
-            responseBody.put("next", page.next());
-        }
-        json(responseBody);
-    }
-
     /**
      * Runs an admin request and passes its result to {@code next} on this event loop; a rejection becomes a problem
      * response.
@@ -303,27 +281,28 @@ public final class HttpCall {
 
     /** Runs an admin request and passes its result or problem to a callback on this event loop. */
     public <T> void execute(Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
-        execute(operation.method().equals(HttpMethod.GET), request, next, otherwise);
+        Function<ServerAdmin, T> scoped = onShard(request);
+        requireParametersRead();
+        submit(isRead(), scoped, next, otherwise);
+    }
+
+    private boolean isRead() {
+        return operation.method().equals(HttpMethod.GET);
     }
 
     /** Like {@link #respond}, for a read that waits for another process and must not hold up other reads. */
     public void respondSlowly(Function<AdminAreas, ?> request) {
-        execute(false, request, this::json, this::problem);
+        submit(false, onShard(request), this::json, this::problem);
     }
 
     private record Result<T>(T value, List<String> missing) {}
 
-    private <T> void execute(
-            boolean isPaced, Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+    private <T> Function<ServerAdmin, T> onShard(Function<AdminAreas, T> request) {
         String broker = get(BROKER);
-        executeOnServer(
-                isPaced,
-                stored -> {
-                    ServerAdmin all = EscapingAdmin.of(stored);
-                    return request.apply(broker == null ? all : all.shard(broker));
-                },
-                next,
-                otherwise);
+        return stored -> {
+            ServerAdmin all = EscapingAdmin.of(stored);
+            return request.apply(broker == null ? all : all.shard(broker));
+        };
     }
 
     /**
@@ -332,12 +311,12 @@ public final class HttpCall {
      * @param isLarge whether the request must wait until the results of earlier ones have been consumed
      */
     public void respondBytes(String type, boolean isLarge, Function<ServerAdmin, byte[]> request) {
-        executeOnServer(isLarge, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
+        requireParametersRead();
+        submit(isLarge, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
     }
 
-    private <T> void executeOnServer(
+    private <T> void submit(
             boolean isPaced, Function<ServerAdmin, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
-        requireParametersRead();
         admin.submit(
                 new AdminCaller(
                         client.principal(), origin().address(), caller.name().isEmpty() ? "http" : caller.name()),
@@ -365,7 +344,6 @@ public final class HttpCall {
 
     /** Passes a future's result or problem to a callback on this event loop. */
     private <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
-        requireParametersRead();
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
             if (failure != null) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
@@ -384,7 +362,8 @@ public final class HttpCall {
      * Returns a callback that passes a result to {@code next}, and turns a rejection or failure into a problem
      * response.
      */
-    public <T> Callback<T> then(Consumer<T> next) {
+    public <T> Callback<T> then(
+            Consumer<T> next, Function<RejectedException, Problem> rejected, Function<String, Problem> unknown) {
         requireParametersRead();
         return new Callback<>() {
             @Override
@@ -398,12 +377,12 @@ public final class HttpCall {
 
             @Override
             public void onRejected(RejectedException rejection) {
-                problem(Problem.of(rejection));
+                problem(rejected.apply(rejection));
             }
 
             @Override
             public void onUnknown(String detail) {
-                problem(Problem.of(500, "failed", "Internal server error", detail));
+                problem(unknown.apply(detail));
             }
         };
     }
@@ -420,7 +399,6 @@ public final class HttpCall {
         end(status, type, Buffer.buffer(text));
     }
 
-    /** Responds with 200 and a body of the given media type. */
     public void bytes(String type, Buffer bytes) {
         end(200, type, bytes);
     }

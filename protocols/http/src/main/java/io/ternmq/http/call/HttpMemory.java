@@ -85,12 +85,9 @@ public final class HttpMemory {
          */
         public boolean tryAdd(long bytes) {
             if (heldBytes + bytes > requestBytesMax) {
-                throw new ProblemException(Problem.of(
-                        413,
-                        "too-large",
-                        "The request is too large",
+                throw ProblemException.tooLarge(
                         "body: needs more than " + requestBytesMax + " bytes of memory (expected: fewer or smaller"
-                                + " values, or a larger " + MemoryBudget.SETTING + ")"));
+                                + " values, or a larger " + MemoryBudget.SETTING + ")");
             }
             if (isClosed || !resize(heldBytes, heldBytes + bytes)) {
                 return false;

@@ -32,6 +32,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -102,6 +105,13 @@ public final class Json {
         return RawJson.ofDocument((json.substring(0, json.length() - 1) + missing).getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Ends a request with a small JSON body that is not charged to the client's memory. */
+    public static void respond(HttpServerRequest request, int status, String type, Object value) {
+        HttpServerResponse response = request.response().setStatusCode(status).putHeader("Content-Type", type);
+        // Only HTTP/1 omits the body of a HEAD response automatically.
+        var unused = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(line(value));
+    }
+
     /** Returns the mapper for building trees. It must not be used to parse client input. */
     public static ObjectMapper mapper() {
         return MAPPER;
@@ -159,33 +169,32 @@ public final class Json {
         try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
             T value = MAPPER.readValue(in, type);
             if (value == null) {
-                throw new ProblemException(Problem.invalidValue("body", "null", "a JSON object"));
+                throw ProblemException.invalid("body", "null", "a JSON object");
             }
             return value;
         } catch (InvalidNullException e) {
-            throw new ProblemException(Problem.invalidValue(path(e), "null", "a value"));
+            throw ProblemException.invalid(path(e), "null", "a value");
         } catch (UnrecognizedPropertyException e) {
             String known = e.getKnownPropertyIds().stream()
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.joining(", "));
-            throw new ProblemException(Problem.invalidValue(path(e), "unknown", "one of " + known));
+            throw ProblemException.invalid(path(e), "unknown", "one of " + known);
         } catch (InvalidFormatException e) {
-            throw new ProblemException(
-                    Problem.invalidValue(path(e), String.valueOf(e.getValue()), describeType(e.getTargetType())));
+            throw ProblemException.invalid(path(e), String.valueOf(e.getValue()), describeType(e.getTargetType()));
         } catch (MismatchedInputException e) {
-            throw new ProblemException(Problem.invalidValue(path(e), "wrong type", describeType(e.getTargetType())));
+            throw ProblemException.invalid(path(e), "wrong type", describeType(e.getTargetType()));
         } catch (ValueInstantiationException e) {
-            throw new ProblemException(Problem.invalidValue(path(e), "wrong", String.valueOf(e.getOriginalMessage())));
+            throw ProblemException.invalid(path(e), "wrong", String.valueOf(e.getOriginalMessage()));
         } catch (IOException e) {
             if (e.getCause() instanceof ProblemException noMemory) {
                 throw noMemory;
             }
-            throw new ProblemException(Problem.invalidValue(
+            throw ProblemException.invalid(
                     "body",
                     "invalid JSON"
                             + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
-                    "a JSON document in UTF-8"));
+                    "a JSON document in UTF-8");
         }
     }
 

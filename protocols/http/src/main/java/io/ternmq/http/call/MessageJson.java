@@ -4,7 +4,6 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.protocol.message.PropertyNames;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,43 +87,13 @@ public record MessageJson(
         }
         for (String one : keys) {
             if (one == null || !MessageKeys.isValid(one)) {
-                throw new ProblemException(Problem.invalidValue("keys", "'" + one + "'", MessageKeys.EXPECTED));
+                throw ProblemException.invalid("keys", "'" + one + "'", MessageKeys.EXPECTED);
             }
         }
         if (key != null
                 && !MessageKeys.split(MessageKeys.unescape(key)).equals(MessageKeys.split(String.join(" ", keys)))) {
-            throw new ProblemException(Problem.invalidValue("key", key, "none, or the same as keys"));
+            throw ProblemException.invalid("key", key, "none, or the same as keys");
         }
         return MessageKeys.join(keys);
-    }
-
-    /** Returns this message with its body embedded as JSON, if the body is single-line JSON text. */
-    public MessageJson withSingleLineJson() {
-        if (truncated
-                || encoding != BodyText.Encoding.TEXT
-                || !(body instanceof String text)
-                || text.strip().lines().count() > 1) {
-            return this;
-        }
-        BodyText json = BodyText.of(text.getBytes(StandardCharsets.UTF_8), BodyText.Encoding.JSON);
-        return new MessageJson(
-                id,
-                offsetId,
-                topic,
-                broker,
-                partition,
-                offset,
-                key,
-                keys,
-                tag,
-                sent,
-                stored,
-                sender,
-                attempts,
-                properties,
-                bodyBytes,
-                truncated,
-                json.encoding(),
-                json.value());
     }
 }

@@ -1,9 +1,14 @@
 package io.ternmq.http.call;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.Merges;
+import io.ternmq.admin.Page;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * One operation of the REST API.
  *
  * @param path with placeholders in braces, such as {@code /api/v1/topics/{topic}}
- * @param group the OpenAPI tag
  * @param summary the OpenAPI summary
  * @param parameters the query parameters
  * @param body the type of the request body; null for none, {@link Object} for any
@@ -25,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 public record Operation(
         HttpMethod method,
         String path,
-        String group,
         String summary,
         List<Parameter<?>> parameters,
         @Nullable Class<?> body,
@@ -40,43 +43,19 @@ public record Operation(
         parameters = List.copyOf(parameters);
     }
 
-    /** Returns a copy with different parameters and a different handler. */
-    public Operation with(List<Parameter<?>> otherParameters, Consumer<HttpCall> otherHandler) {
-        return new Operation(
-                method,
-                path,
-                group,
-                summary,
-                otherParameters,
-                body,
-                acceptsRawBody,
-                requiredRole,
-                isAudited,
-                isPerShard,
-                response,
-                otherHandler);
-    }
-
     /** Returns a copy that a client can restrict to one shard with {@link HttpCall#BROKER}. */
     public Operation perShard() {
-        return new Operation(
-                method,
-                path,
-                group,
-                summary,
-                parameters,
-                body,
-                acceptsRawBody,
-                requiredRole,
-                isAudited,
-                true,
-                response,
-                handler);
+        return perShard(parameters);
     }
 
     /** Returns the operation as a server with several shards offers it. */
     public Operation withShards() {
-        return isPerShard ? with(Merges.concat(parameters, List.of(HttpCall.BROKER)), handler) : this;
+        return isPerShard ? perShard(Merges.concat(parameters, List.of(HttpCall.BROKER))) : this;
+    }
+
+    private Operation perShard(List<Parameter<?>> all) {
+        return new Operation(
+                method, path, summary, all, body, acceptsRawBody, requiredRole, isAudited, true, response, handler);
     }
 
     public static Builder get(String path, String summary) {
@@ -95,7 +74,7 @@ public record Operation(
         return new Builder(HttpMethod.DELETE, path, summary);
     }
 
-    /** Builds an operation; finish with {@link #responds}. Not thread-safe. */
+    /** Builds an operation; finish with one of the {@code returns} or {@code responds} methods. Not thread-safe. */
     public static final class Builder {
         private final HttpMethod method;
         private final String path;
@@ -142,14 +121,40 @@ public record Operation(
             return this;
         }
 
+        /**
+         * Responds with the result of an admin request.
+         *
+         * @param request runs on an admin thread. It may read the path and, for GET, the query, but not the body.
+         */
+        public <T> Operation returns(Class<T> type, BiFunction<HttpCall, AdminAreas, T> request) {
+            return returns(ResponseSchema.of(type), request);
+        }
+
+        public <T> Operation returnsPage(Class<T> type, BiFunction<HttpCall, AdminAreas, Page<T>> request) {
+            return with(HttpCall.CURSOR, HttpCall.LIMIT).returns(ResponseSchema.page(type), request);
+        }
+
+        public <T> Operation returnsList(Class<T> type, BiFunction<HttpCall, AdminAreas, List<T>> request) {
+            return returns(ResponseSchema.list(type), request.andThen(items -> Map.of("items", items)));
+        }
+
+        public Operation returnsNothing(BiConsumer<HttpCall, AdminAreas> request) {
+            return responds(
+                    ResponseSchema.NOTHING, call -> call.respondNoContent(admin -> request.accept(call, admin)));
+        }
+
+        private Operation returns(ResponseSchema response, BiFunction<HttpCall, AdminAreas, ?> request) {
+            return responds(response, call -> call.respond(admin -> request.apply(call, admin)));
+        }
+
+        public Operation responds(Class<?> type, Consumer<HttpCall> handler) {
+            return responds(ResponseSchema.of(type), handler);
+        }
+
         public Operation responds(ResponseSchema response, Consumer<HttpCall> handler) {
-            String resource = path.startsWith(HttpCall.BASE) ? path.substring(HttpCall.BASE.length()) : path;
-            String[] parts = resource.split("/", 3);
-            String group = parts.length > 1 && !parts[1].isEmpty() ? parts[1] : "server";
             return new Operation(
                     method,
                     path,
-                    group,
                     summary,
                     parameters,
                     body,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the JSON Schema type
  * @param expected the type, unit and range in a few words, for error messages
  * @param doc the OpenAPI description
- * @param parser returns null for invalid text
+ * @param parser returns null or throws {@link NumberFormatException} for invalid text
  * @param schema further JSON Schema keywords
  * @param <T> the type of the parsed value
  */
@@ -47,24 +47,16 @@ public record Parameter<T>(
 
     public static Parameter<Integer> number(String name, int min, int max, String doc) {
         return new Parameter<Integer>(name, "integer", "a number, " + min + ".." + max, doc, text -> {
-                    try {
-                        int value = Integer.parseInt(text);
-                        return value >= min && value <= max ? value : null;
-                    } catch (NumberFormatException e) {
-                        return null;
-                    }
+                    int value = Integer.parseInt(text);
+                    return value >= min && value <= max ? value : null;
                 })
                 .withSchema(Map.of("format", "int32", "minimum", min, "maximum", max));
     }
 
     public static Parameter<Long> count(String name, String doc) {
         return new Parameter<Long>(name, "integer", "a number, 0 or more", doc, text -> {
-                    try {
-                        long value = Long.parseLong(text);
-                        return value >= 0 ? value : null;
-                    } catch (NumberFormatException e) {
-                        return null;
-                    }
+                    long value = Long.parseLong(text);
+                    return value >= 0 ? value : null;
                 })
                 .withSchema(Map.of("format", "int64", "minimum", 0));
     }
@@ -122,11 +114,11 @@ public record Parameter<T>(
         T value;
         try {
             value = parser.apply(text);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException | NumberFormatException e) {
             value = null;
         }
         if (value == null) {
-            throw new ProblemException(Problem.invalidValue(name, text, expected));
+            throw ProblemException.invalid(name, text, expected);
         }
         return value;
     }

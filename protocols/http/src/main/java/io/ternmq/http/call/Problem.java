@@ -35,20 +35,18 @@ public record Problem(
 
     /** Returns a 400 problem for an invalid parameter or property. */
     public static Problem invalidValue(String field, String value, String expected) {
-        return new Problem(
-                TYPE_PREFIX + "invalid",
-                "Invalid request",
-                400,
-                field + ": " + value + " (expected: " + expected + ")",
-                field,
-                value,
-                expected);
+        return of(400, "invalid", "Invalid request", field, value, expected);
+    }
+
+    public static Problem of(int status, String kind, String title, String field, String value, String expected) {
+        String detail = field + ": " + value + " (expected: " + expected + ")";
+        return new Problem(TYPE_PREFIX + kind, title, status, detail, field, value, expected);
     }
 
     /** Returns the value; rejects the request if it is null or empty. */
     public static <T> T require(String field, @Nullable T value, String expected) {
         if (value == null || value.equals("")) {
-            throw new ProblemException(invalidValue(field, "missing", expected));
+            throw ProblemException.invalid(field, "missing", expected);
         }
         return value;
     }

@@ -10,6 +10,15 @@ public final class ProblemException extends RuntimeException {
         this.problem = problem;
     }
 
+    /** Rejects an invalid parameter or property with 400. */
+    public static ProblemException invalid(String field, String value, String expected) {
+        return new ProblemException(Problem.invalidValue(field, value, expected));
+    }
+
+    public static ProblemException tooLarge(String detail) {
+        return new ProblemException(Problem.of(413, "too-large", "The request is too large", detail));
+    }
+
     public Problem problem() {
         return problem;
     }

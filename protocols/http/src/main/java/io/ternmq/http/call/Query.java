@@ -29,8 +29,7 @@ final class Query {
             Object unused = declared(entry.getKey()).parse(entry.getValue());
             List<String> values = actual.getAll(entry.getKey());
             if (values.size() > 1) {
-                throw new ProblemException(
-                        Problem.invalidValue(entry.getKey(), "given " + values.size() + " times", "once"));
+                throw ProblemException.invalid(entry.getKey(), "given " + values.size() + " times", "once");
             }
         }
         for (Parameter<?> parameter : declared) {
@@ -47,8 +46,7 @@ final class Query {
             }
         }
         String names = declared.stream().map(Parameter::name).collect(Collectors.joining(", "));
-        throw new ProblemException(
-                Problem.invalidValue(name, "unknown", names.isEmpty() ? "no parameter" : "one of " + names));
+        throw ProblemException.invalid(name, "unknown", names.isEmpty() ? "no parameter" : "one of " + names);
     }
 
     /** Returns the raw value, or null, and marks the parameter as read. */
@@ -73,11 +71,11 @@ final class Query {
         }
         for (Map.Entry<String, String> entry : actual) {
             if (!read.contains(entry.getKey())) {
-                throw new ProblemException(Problem.invalidValue(
+                throw ProblemException.invalid(
                         entry.getKey(),
                         entry.getValue(),
                         "none, as it has no effect in this request. "
-                                + declared(entry.getKey()).doc()));
+                                + declared(entry.getKey()).doc());
             }
         }
     }

@@ -136,10 +136,10 @@ public final class RawJson implements JsonSerializable {
         if (source[next] == '\\' && source[next + 1] == 'u' && Character.isSurrogatePair(first, unitAt(next))) {
             return Character.toCodePoint(first, unitAt(next));
         }
-        throw new ProblemException(Problem.invalidValue(
+        throw ProblemException.invalid(
                 "body",
                 "unpaired surrogate " + Integer.toHexString(first),
-                "valid Unicode, or bytes with \"encoding\": \"base64\""));
+                "valid Unicode, or bytes with \"encoding\": \"base64\"");
     }
 
     private char unitAt(int escape) {

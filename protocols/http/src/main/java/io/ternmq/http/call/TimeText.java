@@ -41,9 +41,18 @@ public final class TimeText {
     }
 
     /** Parses a duration such as 1500, 90s or PT1M30S; returns null for invalid or negative input. */
-    public static @Nullable Duration duration(String text) {
+    static @Nullable Duration duration(String text) {
         Duration duration = parseDuration(text);
         return duration == null || duration.compareTo(DURATION_MAX) > 0 ? null : duration;
+    }
+
+    /** Parses a duration in a request's body, and rejects an invalid one. */
+    public static Duration require(String field, String text, String expected) {
+        Duration duration = duration(text);
+        if (duration == null) {
+            throw ProblemException.invalid(field, text, expected);
+        }
+        return duration;
     }
 
     private static @Nullable Duration parseDuration(String text) {

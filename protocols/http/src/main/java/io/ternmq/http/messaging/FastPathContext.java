@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class FastPathContext {
     private final Messaging messaging;
     private final CrossSiteFilter crossSiteFilter;
-    private final HttpAuthenticator httpAuthenticator;
-    private final HttpCallers httpCallers;
+    private final HttpAuthenticator authenticator;
+    private final HttpCallers callers;
     private final EpochClock clock;
     private final ShardNames shards;
     private final HttpMemory memory;
@@ -35,14 +35,14 @@ public final class FastPathContext {
     public FastPathContext(
             Messaging messaging,
             CrossSiteFilter crossSiteFilter,
-            HttpAuthenticator httpAuthenticator,
-            HttpCallers httpCallers,
+            HttpAuthenticator authenticator,
+            HttpCallers callers,
             EpochClock clock,
             HttpMemory memory) {
         this.messaging = messaging;
         this.crossSiteFilter = crossSiteFilter;
-        this.httpAuthenticator = httpAuthenticator;
-        this.httpCallers = httpCallers;
+        this.authenticator = authenticator;
+        this.callers = callers;
         this.clock = clock;
         this.shards = new ShardNames(new NodeMessaging(messaging));
         this.memory = memory;
@@ -66,7 +66,7 @@ public final class FastPathContext {
             return null;
         }
         try {
-            Principal principal = httpAuthenticator.authenticateBearer(client.address(), headers.authorization());
+            Principal principal = authenticator.authenticateBearer(client.address(), headers.authorization());
             return principal.isAuthenticated() ? principal : null;
         } catch (RejectedException wrongToken) {
             return null;
@@ -78,7 +78,7 @@ public final class FastPathContext {
     }
 
     Caller client(Channel connection, Supplier<Principal> principal) {
-        return httpCallers.of(connection, principal);
+        return callers.of(connection, principal);
     }
 
     long timeMs() {

@@ -60,6 +60,6 @@ public interface HttpMessaging {
 
     /** Returns the error for a malformed lease. */
     static RuntimeException invalidLease(String text) {
-        return new ProblemException(Problem.invalidValue("lease", text, "the lease of a received message"));
+        return ProblemException.invalid("lease", text, "the lease of a received message");
     }
 }

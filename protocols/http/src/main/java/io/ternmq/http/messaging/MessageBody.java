@@ -2,7 +2,6 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.MessageJson;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
@@ -60,19 +59,16 @@ record MessageBody(
         put(all, PropertyNames.LANE, lane);
         if (priority != null) {
             if (priority < 0) {
-                throw new ProblemException(Problem.invalidValue("priority", priority.toString(), "0 or more"));
+                throw ProblemException.invalid("priority", priority.toString(), "0 or more");
             }
             all.put(PropertyNames.PRIORITY, priority.toString());
         }
         if (delay != null) {
-            Duration wait = TimeText.duration(delay);
-            if (wait == null) {
-                throw new ProblemException(Problem.invalidValue("delay", delay, "a duration such as 90s or PT1M30S"));
-            }
+            Duration wait = TimeText.require("delay", delay, "a duration such as 90s or PT1M30S");
             all.put(PropertyNames.TIMER_DELAY_MS, Long.toString(wait.toMillis()));
         }
         if (deliverAt != null && delay != null) {
-            throw new ProblemException(Problem.invalidValue("delay", delay, "none, as a delivery time is given"));
+            throw ProblemException.invalid("delay", delay, "none, as a delivery time is given");
         }
         if (deliverAt != null) {
             all.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()));

@@ -4,6 +4,7 @@ import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -20,7 +21,6 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +97,7 @@ public final class ReceiveResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> settle(httpCall, Settlement.ACKNOWLEDGED, done -> httpCall.noContent())),
+                                call -> settle(call, Settlement.ACKNOWLEDGED, done -> call.noContent())),
                 Operation.post(
                                 LEASE + "/give-back",
                                 "Gives a message back (nack). It is redelivered to the group, and dead-lettered once its "
@@ -108,46 +108,40 @@ public final class ReceiveResource {
                 Operation.post(LEASE + "/extend", "Extends a message's lease, counted from now.")
                         .with(LEASE_DURATION)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(ExtendedLease.class), this::extend));
+                        .responds(ExtendedLease.class, this::extend));
     }
 
-    private void receive(HttpCall httpCall) {
-        String topic = NameEscaping.escape(httpCall.require(TOPIC));
-        String sql = httpCall.get(SQL);
-        TopicSubscription topicSubscription = TopicSubscription.parse(
+    private void receive(HttpCall call) {
+        String topic = NameEscaping.escape(call.require(TOPIC));
+        String sql = call.get(SQL);
+        TopicSubscription subscription = TopicSubscription.parse(
                 topic,
                 sql == null ? TopicSubscription.TYPE_TAG : TopicSubscription.TYPE_SQL,
-                sql == null ? httpCall.get(TAGS, TopicSubscription.EVERYTHING) : sql,
+                sql == null ? call.get(TAGS, TopicSubscription.EVERYTHING) : sql,
                 0);
-        if (topicSubscription.problem() != null) {
+        if (subscription.problem() != null) {
             throw new ProblemException(
-                    Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(topicSubscription.problem())));
+                    Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(subscription.problem())));
         }
         var take = new HttpMessaging.Take(
-                NameEscaping.escape(httpCall.path("group")),
-                topicSubscription,
-                httpCall.get(COUNT, 1),
-                httpCall.get(WAIT, Duration.ZERO).toMillis(),
-                httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis(),
-                member(httpCall),
-                shards.selected(httpCall));
-        BodyText.Encoding encoding = httpCall.get(ENCODING);
+                NameEscaping.escape(call.path("group")),
+                subscription,
+                call.get(COUNT, 1),
+                call.get(WAIT, Duration.ZERO).toMillis(),
+                call.get(LEASE_DURATION, LEASE_DEFAULT).toMillis(),
+                member(call),
+                shards.selected(call));
+        BodyText.Encoding encoding = call.get(ENCODING);
         Callback<HttpMessaging.Taken> callback =
-                shards.then(httpCall, received -> respond(httpCall, received, encoding), ReceiveResource::unknown);
-        httpCall.onEnd(messaging.receive(httpCall.client(), take, callback));
+                call.then(received -> respond(call, received, encoding), shards::problem, ReceiveResource::unknown);
+        call.onEnd(messaging.receive(call.client(), take, callback));
     }
 
-    private void respond(HttpCall httpCall, HttpMessaging.Taken received, BodyText.@Nullable Encoding encoding) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put(
-                "items",
-                received.messages().stream()
-                        .map(leased -> taken(leased, encoding))
-                        .toList());
-        if (!received.missing().isEmpty()) {
-            body.put("missing", received.missing());
-        }
-        httpCall.json(body);
+    private void respond(HttpCall call, HttpMessaging.Taken received, BodyText.@Nullable Encoding encoding) {
+        List<TakenMessage> items = received.messages().stream()
+                .map(leased -> taken(leased, encoding))
+                .toList();
+        call.json(Json.withMissing(Map.of("items", items), received.missing()));
     }
 
     private static TakenMessage taken(HttpMessaging.Leased leased, BodyText.@Nullable Encoding encoding) {
@@ -163,52 +157,47 @@ public final class ReceiveResource {
     }
 
     /** Identifies a consumer by user and host, because its requests arrive over changing connections. */
-    private static PollingMember member(HttpCall httpCall) {
-        String ip = httpCall.origin().ip();
+    private static PollingMember member(HttpCall call) {
+        String ip = call.origin().ip();
         return new PollingMember(
-                Profile.HTTP, (httpCall.callerName().isEmpty() ? "http" : httpCall.callerName()) + "@" + ip, ip);
+                Profile.HTTP, (call.callerName().isEmpty() ? "http" : call.callerName()) + "@" + ip, ip);
     }
 
-    private void nack(HttpCall httpCall) {
-        long delayMs = Math.max(1, httpCall.get(DELAY, Duration.ZERO).toMillis());
-        settle(httpCall, new Settlement.Retried(delayMs, 0), done -> httpCall.noContent());
+    private void nack(HttpCall call) {
+        long delayMs = Math.max(1, call.get(DELAY, Duration.ZERO).toMillis());
+        settle(call, new Settlement.Retried(delayMs, 0), done -> call.noContent());
     }
 
-    private void extend(HttpCall httpCall) {
-        long leaseMs = Math.max(1, httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis());
+    private void extend(HttpCall call) {
+        long leaseMs = Math.max(1, call.get(LEASE_DURATION, LEASE_DEFAULT).toMillis());
         settle(
-                httpCall,
+                call,
                 new Settlement.Extended(leaseMs),
-                extended ->
-                        httpCall.json(new ExtendedLease(extended.lease(), Instant.ofEpochMilli(extended.untilMs()))));
+                extended -> call.json(new ExtendedLease(extended.lease(), Instant.ofEpochMilli(extended.untilMs()))));
     }
 
     /** @param next receives the updated lease after the settlement has succeeded */
-    private void settle(HttpCall httpCall, Settlement settlement, Consumer<HttpMessaging.Settled> next) {
+    private void settle(HttpCall call, Settlement settlement, Consumer<HttpMessaging.Settled> next) {
         Consumer<HttpMessaging.Settled> respond = settled -> {
-            if (checkSettled(httpCall, settled.status())) {
+            if (settled.status() == LeaseStatus.DONE) {
                 next.accept(settled);
+            } else {
+                call.problem(leaseOver(settled.status() == LeaseStatus.TOO_LATE));
             }
         };
         messaging.settle(
-                httpCall.client(),
-                httpCall.path("lease"),
-                shards.selected(httpCall).orElse(0),
+                call.client(),
+                call.path("lease"),
+                shards.selected(call).orElse(0),
                 settlement,
-                member(httpCall),
-                shards.then(httpCall, respond, ReceiveResource::unknown));
+                member(call),
+                call.then(respond, shards::problem, ReceiveResource::unknown));
     }
 
-    private static boolean checkSettled(HttpCall httpCall, LeaseStatus result) {
-        if (result != LeaseStatus.DONE) {
-            httpCall.problem(Problem.of(
-                    result == LeaseStatus.TOO_LATE ? 409 : 404,
-                    "lease-over",
-                    "The lease has ended",
-                    result == LeaseStatus.TOO_LATE
-                            ? "the message has since been acknowledged or redelivered, or its lease was extended"
-                            : "the group has no such message"));
-        }
-        return result == LeaseStatus.DONE;
+    private static Problem leaseOver(boolean isTooLate) {
+        String detail = isTooLate
+                ? "the message has since been acknowledged or redelivered, or its lease was extended"
+                : "the group has no such message";
+        return Problem.of(isTooLate ? 409 : 404, "lease-over", "The lease has ended", detail);
     }
 }

@@ -4,7 +4,6 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
@@ -94,7 +93,7 @@ public final class SendResource {
                         .accepts(MessageBody.class)
                         .orRawBody()
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(Receipt.class), this::send),
+                        .responds(Receipt.class, this::send),
                 Operation.post(
                                 HttpCall.BASE + "/topics/{topic}/messages/batch",
                                 "Sends several messages to one partition atomically.")
@@ -110,91 +109,91 @@ public final class SendResource {
                 && (contentType.length() == JSON.length() || "; \t,".indexOf(contentType.charAt(JSON.length())) >= 0);
     }
 
-    private void send(HttpCall httpCall) {
+    private void send(HttpCall call) {
         boolean isEnvelope =
-                isEnvelope(Objects.requireNonNullElse(httpCall.request().getHeader("Content-Type"), ""));
-        MessageBody envelope = isEnvelope ? httpCall.body(MessageBody.class) : MessageBody.EMPTY;
+                isEnvelope(Objects.requireNonNullElse(call.request().getHeader("Content-Type"), ""));
+        MessageBody envelope = isEnvelope ? call.body(MessageBody.class) : MessageBody.EMPTY;
         Outgoing message = new MessageBody(
                         envelope.body(),
                         envelope.encoding(),
-                        either(httpCall, ID, envelope.id()),
-                        either(httpCall, KEY, envelope.key()),
-                        keys(httpCall, envelope.keys()),
-                        either(httpCall, TAG, envelope.tag()),
+                        either(call, ID, envelope.id()),
+                        either(call, KEY, envelope.key()),
+                        keys(call, envelope.keys()),
+                        either(call, TAG, envelope.tag()),
                         envelope.properties(),
-                        either(httpCall, DELAY, envelope.delay()),
-                        either(httpCall, AT, envelope.deliverAt()),
-                        either(httpCall, ORDERING_KEY, envelope.orderingKey()),
+                        either(call, DELAY, envelope.delay()),
+                        either(call, AT, envelope.deliverAt()),
+                        either(call, ORDERING_KEY, envelope.orderingKey()),
                         envelope.lane(),
-                        either(httpCall, PRIORITY, envelope.priority()))
+                        either(call, PRIORITY, envelope.priority()))
                 .message(clock.time());
         if (!isEnvelope) {
-            message = new Outgoing(httpCall.bodyBytes(), message.properties(), 0, message.bornMs());
+            message = new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
         }
-        send(httpCall, httpCall.path("topic"), List.of(message), false);
+        send(call, call.path("topic"), List.of(message), false);
     }
 
-    private static @Nullable List<String> keys(HttpCall httpCall, @Nullable List<String> inBody) {
-        String key = httpCall.get(SINGLE_KEY);
+    private static @Nullable List<String> keys(HttpCall call, @Nullable List<String> inBody) {
+        String key = call.get(SINGLE_KEY);
         if (key != null && inBody != null && !inBody.isEmpty()) {
-            throw new ProblemException(Problem.invalidValue(SINGLE_KEY.name(), key, "none, as the body has keys"));
+            throw ProblemException.invalid(SINGLE_KEY.name(), key, "none, as the body has keys");
         }
         return key == null ? inBody : List.of(key);
     }
 
     /** Returns the value from the query or the body; rejects conflicting values. */
-    private static <T> @Nullable T either(HttpCall httpCall, Parameter<T> parameter, @Nullable T inBody) {
-        T inQuery = httpCall.get(parameter);
+    private static <T> @Nullable T either(HttpCall call, Parameter<T> parameter, @Nullable T inBody) {
+        T inQuery = call.get(parameter);
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
-            throw new ProblemException(Problem.invalidValue(
-                    parameter.name(), inQuery.toString(), "none, or " + inBody + " as in the body"));
+            throw ProblemException.invalid(
+                    parameter.name(), inQuery.toString(), "none, or " + inBody + " as in the body");
         }
         return inQuery == null ? inBody : inQuery;
     }
 
-    private void sendAll(HttpCall httpCall) {
-        List<MessageBody> messages = httpCall.body(MessagesBody.class).messages();
+    private void sendAll(HttpCall call) {
+        List<MessageBody> messages = call.body(MessagesBody.class).messages();
         int count = messages == null ? 0 : messages.size();
         if (messages == null || count < 1 || count > COUNT_MAX) {
-            throw new ProblemException(Problem.invalidValue("messages", count + " messages", "1.." + COUNT_MAX));
+            throw ProblemException.invalid("messages", count + " messages", "1.." + COUNT_MAX);
         }
-        if (!httpCall.has(PARTITION)
+        if (!call.has(PARTITION)
                 && messages.stream()
                         .map(MessageBody::orderingKey)
                         .filter(Objects::nonNull)
                         .anyMatch(key -> !key.equals(messages.get(0).orderingKey()))) {
             // The first message's ordering key selects the partition for the whole batch, so messages with other keys
             // would lose their order.
-            throw new ProblemException(Problem.invalidValue(
+            throw ProblemException.invalid(
                     "orderingKey",
                     "differs within the batch",
-                    "that of the first message: a batch goes to one partition"));
+                    "that of the first message: a batch goes to one partition");
         }
         long nowMs = clock.time();
         List<Outgoing> bodies =
                 messages.stream().map(message -> message.message(nowMs)).toList();
-        send(httpCall, httpCall.path("topic"), bodies, true);
+        send(call, call.path("topic"), bodies, true);
     }
 
     /** Sends a body on behalf of the caller and responds. */
-    public void send(HttpCall httpCall, String topic, byte[] body) {
-        send(httpCall, topic, List.of(new Outgoing(body, Map.of(), 0, clock.time())), false);
+    public void send(HttpCall call, String topic, byte[] body) {
+        send(call, topic, List.of(new Outgoing(body, Map.of(), 0, clock.time())), false);
     }
 
-    private void send(HttpCall httpCall, String topic, List<Outgoing> messages, boolean isList) {
-        String broker = httpCall.get(HttpCall.BROKER, "");
+    private void send(HttpCall call, String topic, List<Outgoing> messages, boolean isList) {
+        String broker = call.get(HttpCall.BROKER, "");
         Send send = new Send(
                 Profile.HTTP,
                 NameEscaping.escape(topic),
                 broker.isEmpty() ? null : broker,
-                httpCall.get(PARTITION, Send.ANY_PARTITION),
+                call.get(PARTITION, Send.ANY_PARTITION),
                 messages);
         Consumer<Sent> respond = sent -> {
             List<Receipt> receipts = sent.receipts().stream()
                     .map(stored -> Receipt.of(topic, stored, shards.shown(sent.broker())))
                     .toList();
-            httpCall.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
+            call.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
         };
-        messaging.send(httpCall.client(), send, shards.then(httpCall, respond, shards::unknownSend));
+        messaging.send(call.client(), send, call.then(respond, shards::problem, shards::unknownSend));
     }
 }

@@ -6,8 +6,6 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the shard names in messaging requests and responses. A server with a single shard omits the shard name. */
@@ -24,8 +22,8 @@ final class ShardNames {
     }
 
     /** Returns the number of the shard that the request names, if it names one. */
-    OptionalInt selected(HttpCall httpCall) {
-        String broker = httpCall.get(HttpCall.BROKER, "");
+    OptionalInt selected(HttpCall call) {
+        String broker = call.get(HttpCall.BROKER, "");
         return broker.isEmpty() ? OptionalInt.empty() : OptionalInt.of(messaging.shardNumber(broker));
     }
 
@@ -43,29 +41,5 @@ final class ShardNames {
     Problem unknownSend(String detail) {
         return Problem.of(
                 areSeveral() ? 503 : 500, "unknown-outcome", "The message may or may not have been stored", detail);
-    }
-
-    /**
-     * Like {@link HttpCall#then(Consumer)}, but the given function creates the problem to respond with if the outcome
-     * is unknown.
-     */
-    <T> Callback<T> then(HttpCall httpCall, Consumer<T> next, Function<String, Problem> unknown) {
-        Callback<T> succeeded = httpCall.then(next);
-        return new Callback<>() {
-            @Override
-            public void onSuccess(T result) {
-                succeeded.onSuccess(result);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                httpCall.problem(problem(rejection));
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                httpCall.problem(unknown.apply(detail));
-            }
-        };
     }
 }

@@ -91,7 +91,7 @@ public final class OpenApi {
 
     private Map<String, Object> operation(Operation operation, String id) {
         Map<String, Object> described = new LinkedHashMap<>();
-        described.put("tags", List.of(operation.group()));
+        described.put("tags", List.of(tag(operation)));
         described.put("operationId", id);
         described.put("summary", operation.summary());
         List<Object> parameters = new ArrayList<>();
@@ -126,10 +126,8 @@ public final class OpenApi {
 
     private Map<String, Object> requestContent(Class<?> body, boolean takesRawBody) {
         Map<String, Object> content = new LinkedHashMap<>();
-        if (body != byte[].class) {
-            content.put(JSON, Map.of("schema", schema(body)));
-        }
-        if (body == byte[].class || takesRawBody) {
+        content.put(JSON, Map.of("schema", schema(body)));
+        if (takesRawBody) {
             content.put("application/octet-stream", Map.of("schema", Map.of("type", "string", "format", "binary")));
         }
         return content;
@@ -147,11 +145,17 @@ public final class OpenApi {
     }
 
     private static String id(Operation operation) {
-        String path = operation.path().startsWith(HttpCall.BASE)
-                ? operation.path().substring(HttpCall.BASE.length())
-                : operation.path();
         return operation.method().name().toLowerCase(Locale.ROOT)
-                + path.replaceAll("[^A-Za-z0-9]+", "-").replaceAll("-$", "");
+                + resource(operation).replaceAll("[^A-Za-z0-9]+", "-").replaceAll("-$", "");
+    }
+
+    private static String tag(Operation operation) {
+        return resource(operation).split("/", 3)[1];
+    }
+
+    private static String resource(Operation operation) {
+        String path = operation.path();
+        return path.startsWith(HttpCall.BASE) ? path.substring(HttpCall.BASE.length()) : path;
     }
 
     private static Map<String, Object> parameter(Parameter<?> parameter) {
@@ -170,20 +174,20 @@ public final class OpenApi {
                 schema);
     }
 
-    private Map<String, Object> response(ResponseSchema responseSchema) {
-        if (responseSchema.type() == Void.class) {
+    private Map<String, Object> response(ResponseSchema response) {
+        if (response.type() == Void.class) {
             return Map.of("description", "Success, with no content");
         }
-        if (responseSchema.form() == ResponseSchema.Form.TEXT) {
+        if (response.form() == ResponseSchema.Form.TEXT) {
             Map<String, Object> content = new LinkedHashMap<>();
-            responseSchema.mediaTypes().forEach(type -> content.put(type, Map.of("schema", Map.of("type", "string"))));
+            response.mediaTypes().forEach(type -> content.put(type, Map.of("schema", Map.of("type", "string"))));
             return Map.of("description", "Done", "content", content);
         }
-        Object schema = schema(responseSchema.type());
-        if (responseSchema.form() != ResponseSchema.Form.ONE) {
+        Object schema = schema(response.type());
+        if (response.form() != ResponseSchema.Form.ONE) {
             Map<String, Object> members = new LinkedHashMap<>();
             members.put("items", Map.of("type", "array", "items", schema, "description", "The results."));
-            if (responseSchema.form() == ResponseSchema.Form.PAGE) {
+            if (response.form() == ResponseSchema.Form.PAGE) {
                 members.put(
                         "next",
                         Map.of("type", "string", "description", "The cursor of the next page; none on the last"));

@@ -199,11 +199,8 @@ public final class MqttWebSockets {
     /** Also logs the reason, because browsers show it neither to the page nor to the developer. */
     private void reject(HttpServerRequest request, RequestOrigin from, Problem problem) {
         warn("Rejected", from, problem.detail());
-        var response = request.response()
-                .setStatusCode(problem.status())
-                .putHeader("Content-Type", Problem.MEDIA_TYPE)
-                .putHeader("X-Content-Type-Options", "nosniff");
-        var unused = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(problem));
+        request.response().putHeader("X-Content-Type-Options", "nosniff");
+        Json.respond(request, problem.status(), Problem.MEDIA_TYPE, problem);
     }
 
     private void warn(String verb, RequestOrigin from, String problem) {
