@@ -67,8 +67,22 @@ public final class AdminException extends RuntimeException {
         }
     }
 
+    /** Runs a change, and returns false if it is rejected with {@link Kind#NOT_FOUND}. */
+    public static boolean runIfFound(Runnable change) {
+        Supplier<Boolean> run = () -> {
+            change.run();
+            return true;
+        };
+        return ifFound(run).isPresent();
+    }
+
     public Kind kind() {
         return kind;
+    }
+
+    /** Returns whether the operation may succeed if it is repeated later. */
+    public boolean isTransient() {
+        return kind == Kind.BUSY || kind == Kind.UNAVAILABLE;
     }
 
     public String code() {

@@ -68,7 +68,9 @@ public interface GroupAdmin {
             @Nullable Boolean ordered,
             @Nullable Integer retriesMax,
             @Nullable Backoff retryDelays,
-            @Nullable Map<String, String> attributes) {}
+            @Nullable Map<String, String> attributes) {
+        public static final Change NONE = new Change(null, null, null, null, null, null);
+    }
 
     /**
      * A group's settings as RocketMQ's tools know them.

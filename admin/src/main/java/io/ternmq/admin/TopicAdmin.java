@@ -100,7 +100,9 @@ public interface TopicAdmin {
             @Nullable Boolean compacted,
             @Nullable Boolean readable,
             @Nullable Boolean writable,
-            @Nullable Map<String, String> attributes) {}
+            @Nullable Map<String, String> attributes) {
+        public static final Change NONE = new Change(null, null, null, null, null, null);
+    }
 
     /**
      * A topic's settings as RocketMQ's tools know them.

@@ -9,15 +9,12 @@ import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.TextFile;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -47,7 +44,7 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints an array of objects: rule, subject, since, silenced, text."
             },
             footer = {"", "Example:", "  tern alert list"})
-    int list(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+    int list(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::active, "rule", "subject", "since", "silenced", "text");
     }
 
@@ -58,7 +55,7 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints an array of objects: name, watch, above, lasting, repeat, enabled."
             },
             footer = {"", "Example:", "  tern alert rules"})
-    int rules(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+    int rules(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::rules, "name", "watch", "above", "lasting", "repeat", "enabled");
     }
 
@@ -69,7 +66,7 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints an array of objects: name, kind, url, host, enabled, toldAt, problem."
             },
             footer = {"", "Example:", "  tern alert channels"})
-    int channels(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+    int channels(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(
                 server, common, AlertAdmin::channels, "name", "kind", "url", "host", "enabled", "toldAt", "problem");
     }
@@ -81,23 +78,16 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints an array of objects: id, rule, subject, until, reason."
             },
             footer = {"", "Example:", "  tern alert silences"})
-    int silences(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+    int silences(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::silences, "id", "rule", "subject", "until", "reason");
-    }
-
-    /** Returns the column heading for a field, such as {@code TOLD AT} for {@code toldAt}. */
-    private static String title(String field) {
-        return field.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
     }
 
     private int print(
             AlertOptions server,
             CommonOptions common,
             Function<AlertAdmin, List<? extends Record>> list,
-            String... fields)
-            throws IOException {
-        var listing = new Listing(
-                Stream.of(fields).map(field -> new Column(title(field), field)).toArray(Column[]::new));
+            String... fields) {
+        var listing = new Listing(fields);
         return server.administer(context, admin -> {
             for (Record item : list.apply(admin.alerts())) {
                 Map<String, Object> values = AlertText.fields(item);
@@ -105,8 +95,7 @@ final class AlertCommands extends HelpOption {
                         .map(field -> values.getOrDefault(field, ""))
                         .toArray());
             }
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 
@@ -150,8 +139,7 @@ final class AlertCommands extends HelpOption {
             @Option(names = "--channel", paramLabel = "CHANNEL", description = "channel to notify (default: all)")
                     @Nullable
                     List<String> channels,
-            @Option(names = "--off", description = "disable the rule") boolean off)
-            throws IOException {
+            @Option(names = "--off", description = "disable the rule") boolean off) {
         AlertMetric metric = Amounts.constant("--watch", AlertMetric.class, watch);
         var rule = new AlertRule(
                 name,
@@ -208,8 +196,7 @@ final class AlertCommands extends HelpOption {
             @Option(names = "--to", paramLabel = "ADDRESS", description = "recipient address; may be repeated")
                     @Nullable
                     List<String> to,
-            @Option(names = "--off", description = "disable the channel") boolean off)
-            throws IOException {
+            @Option(names = "--off", description = "disable the channel") boolean off) {
         var change = new AlertAdmin.ChannelChange(
                 null,
                 Amounts.constant("--kind", ChannelKind.class, kind),
@@ -246,12 +233,11 @@ final class AlertCommands extends HelpOption {
     int test(
             @Mixin AlertOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name)
-            throws IOException {
+            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name) {
         return server.administer(context, admin -> {
             AlertAdmin.TestResult result = admin.alerts().test(name);
             String problem = Objects.requireNonNullElse(result.problem(), "the service gave no reason");
-            int unused = printResult(common, result, result.delivered() ? "delivered" : "not delivered: " + problem);
+            printResult(common, result, result.delivered() ? "delivered" : "not delivered: " + problem);
             return result.delivered() ? ExitStatus.OK : ExitStatus.FAILED;
         });
     }
@@ -282,8 +268,7 @@ final class AlertCommands extends HelpOption {
                     @Nullable
                     String subject,
             @Option(names = "--reason", paramLabel = "TEXT", description = "reason, shown to other operators") @Nullable
-                    String reason)
-            throws IOException {
+                    String reason) {
         Duration duration = AlertText.duration("--lasting", lasting);
         return server.administer(context, admin -> {
             AlertAdmin.Silence created = admin.alerts()
@@ -308,8 +293,7 @@ final class AlertCommands extends HelpOption {
             @Mixin CommonOptions common,
             @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "the kind of object to delete")
                     String what,
-            @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name)
-            throws IOException {
+            @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name) {
         BiFunction<AlertAdmin, String, Record> delete = switch (what) {
             case "rule" -> AlertAdmin::deleteRule;
             case "channel" -> AlertAdmin::deleteChannel;
@@ -322,7 +306,6 @@ final class AlertCommands extends HelpOption {
     }
 
     private int printResult(CommonOptions common, Record response, String text) {
-        context.out().println(common.json() ? JsonText.line(AlertText.fields(response)) : text);
-        return ExitStatus.OK;
+        return context.print(common, AlertText.fields(response), text);
     }
 }

@@ -1,6 +1,5 @@
 package io.ternmq.cli;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +34,7 @@ final class AlertOptions {
      * Uses HTTP if {@code --http} or {@code --token} is given, or if {@code TERN_HTTP} or {@code TERN_HTTP_TOKEN} is set
      * and {@code --connect} is not given.
      */
-    int administer(CommandContext context, ServerOptions.AdminWork work) throws IOException {
+    int administer(CommandContext context, ServerOptions.AdminWork<Integer, RuntimeException> work) {
         Duration timeout = Collections.max(List.of(server.timeout(), TIMEOUT_MIN));
         String address = url != null ? url : System.getenv("TERN_HTTP");
         boolean isImplied =

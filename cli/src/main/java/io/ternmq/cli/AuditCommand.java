@@ -5,7 +5,6 @@ import io.ternmq.admin.Page;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonObject;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +35,7 @@ final class AuditCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         Ranges.check("--max", countMax, 1, 100_000);
         return server.administer(context, admin -> {
             List<String> lines = new ArrayList<>();

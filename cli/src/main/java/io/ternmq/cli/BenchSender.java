@@ -13,28 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One sender thread of a benchmark. */
-final class BenchSender implements Runnable {
+record BenchSender(
+        CommandContext context, BenchPlan plan, Supplier<TernMQ> clients, BenchMeters meters, AtomicBoolean stopped)
+        implements Runnable {
 
     private static final long PAUSE_AFTER_ERROR_NS = 100_000_000;
-
-    private final CommandContext context;
-    private final BenchPlan plan;
-    private final Supplier<TernMQ> clients;
-    private final BenchMeters meters;
-    private final AtomicBoolean stopped;
-
-    BenchSender(
-            CommandContext context,
-            BenchPlan plan,
-            Supplier<TernMQ> clients,
-            BenchMeters meters,
-            AtomicBoolean stopped) {
-        this.context = context;
-        this.plan = plan;
-        this.clients = clients;
-        this.meters = meters;
-        this.stopped = stopped;
-    }
 
     @Override
     public void run() {

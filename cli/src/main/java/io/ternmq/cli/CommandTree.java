@@ -43,22 +43,10 @@ final class CommandTree {
         commands.put("pub", () -> new CommandLine(new PubCommand(context)));
         commands.put("sub", () -> new CommandLine(new SubCommand(context)));
         commands.put("list", () -> new CommandLine(new ListCommand(context)));
-        commands.put(
-                "topic",
-                () -> family("Lists, creates, changes, describes and deletes topics.", topicCommands(), arguments));
-        commands.put(
-                "group",
-                () -> family(
-                        "Lists, creates, changes, describes, resets and deletes consumer groups.",
-                        groupCommands(),
-                        arguments));
-        commands.put(
-                "dlq",
-                () -> family(
-                        "Lists, shows, retries, redrives, edits and purges dead letters.", dlqCommands(), arguments));
-        commands.put(
-                "timer",
-                () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
+        commands.put("topic", () -> topic(arguments));
+        commands.put("group", () -> group(arguments));
+        commands.put("dlq", () -> dlq(arguments));
+        commands.put("timer", () -> timer(arguments));
         commands.put("mqtt", () -> new CommandLine(new MqttCommands(context)));
         commands.put("copy", () -> new CommandLine(new CopyCommand(context)));
         commands.put("backup", () -> context.serverParts().backup(context));
@@ -91,7 +79,7 @@ final class CommandTree {
         return commands;
     }
 
-    private Map<String, Supplier<CommandLine>> topicCommands() {
+    private CommandLine topic(List<String> arguments) {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new TopicListCommand(context)));
         commands.put("create", () -> new CommandLine(new TopicCreateCommand(context)));
@@ -99,10 +87,10 @@ final class CommandTree {
         commands.put("describe", () -> new CommandLine(new TopicDescribeCommand(context)));
         commands.put("purge", () -> new CommandLine(new TopicPurgeCommand(context)));
         commands.put("delete", () -> new CommandLine(new TopicDeleteCommand(context)));
-        return commands;
+        return family("Lists, creates, changes, describes and deletes topics.", commands, arguments);
     }
 
-    private Map<String, Supplier<CommandLine>> groupCommands() {
+    private CommandLine group(List<String> arguments) {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new GroupListCommand(context)));
         commands.put("create", () -> new CommandLine(new GroupCreateCommand(context)));
@@ -110,10 +98,10 @@ final class CommandTree {
         commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
         commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
         commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));
-        return commands;
+        return family("Lists, creates, changes, describes, resets and deletes consumer groups.", commands, arguments);
     }
 
-    private Map<String, Supplier<CommandLine>> dlqCommands() {
+    private CommandLine dlq(List<String> arguments) {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new DlqListCommand(context)));
         commands.put("show", () -> new CommandLine(new DlqShowCommand(context)));
@@ -121,15 +109,15 @@ final class CommandTree {
         commands.put("redrive", () -> new CommandLine(new DlqRedriveCommand(context)));
         commands.put("edit", () -> new CommandLine(new DlqEditCommand(context)));
         commands.put("purge", () -> new CommandLine(new DlqPurgeCommand(context)));
-        return commands;
+        return family("Lists, shows, retries, redrives, edits and purges dead letters.", commands, arguments);
     }
 
-    private Map<String, Supplier<CommandLine>> timerCommands() {
+    private CommandLine timer(List<String> arguments) {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new TimerListCommand(context)));
         commands.put("move", () -> new CommandLine(new TimerMoveCommand(context)));
         commands.put("cancel", () -> new CommandLine(new TimerCancelCommand(context)));
-        return commands;
+        return family("Lists, reschedules and cancels pending delayed messages.", commands, arguments);
     }
 
     private static CommandLine family(String doc, Map<String, Supplier<CommandLine>> commands, List<String> arguments) {

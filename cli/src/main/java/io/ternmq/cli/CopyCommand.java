@@ -11,6 +11,7 @@ import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.CopySource;
 import io.ternmq.cli.copy.QueueCopy;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.TextTable;
 import io.ternmq.cli.terminal.UsageException;
@@ -29,7 +30,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -268,9 +268,7 @@ final class CopyCommand extends LeafCommand {
                 outage.onSuccess();
                 return result;
             } catch (UnavailableException | OutcomeUnknownException | AdminException failure) {
-                boolean isFinal = failure instanceof AdminException rejected
-                        && rejected.kind() != AdminException.Kind.BUSY
-                        && rejected.kind() != AdminException.Kind.UNAVAILABLE;
+                boolean isFinal = failure instanceof AdminException rejected && !rejected.isTransient();
                 if (isFinal || outage.elapsedSeconds() >= retryDuration.toSeconds() || Thread.interrupted()) {
                     throw failure;
                 }
@@ -303,20 +301,15 @@ final class CopyCommand extends LeafCommand {
     private int report(List<CopyCount> counts) {
         progress.clear();
         var table = new TextTable("KIND", "NAME", "SOURCE", "TARGET", "RESULT");
+        var json = new Listing("kind", "name", "source", "target", "same");
         for (CopyCount count : counts) {
             String name = NameEscaping.unescape(count.name());
             table.row(count.kind(), name, count.source(), count.target(), count.isSame() ? "same" : "DIFFERENT");
-            if (common.json()) {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("kind", count.kind());
-                fields.put("name", name);
-                fields.put("source", count.source());
-                fields.put("target", count.target());
-                fields.put("same", count.isSame());
-                context.out().println(JsonText.line(fields));
-            }
+            json.row(count.kind(), name, count.source(), count.target(), count.isSame());
         }
-        if (!common.json()) {
+        if (common.json()) {
+            json.objects().forEach(line -> context.out().println(JsonText.line(line)));
+        } else {
             table.print(context.out());
         }
         context.out().flush();

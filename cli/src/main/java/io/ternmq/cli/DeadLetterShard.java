@@ -2,6 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.Page;
@@ -26,7 +27,7 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
         List<DeadLetterShard> found = new ArrayList<>();
         for (String broker : admin.shards()) {
             AdminAreas shard = admin.shard(broker);
-            Lookups.find(() -> shard.topics()
+            AdminException.ifFound(() -> shard.topics()
                             .partitions("%DLQ%" + group, Page.Request.first(1))
                             .items()
                             .get(0))
@@ -66,7 +67,8 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
      */
     static Located withId(List<DeadLetterShard> shards, String id) {
         return shards.stream()
-                .flatMap(shard -> Lookups.find(() -> new Located(shard, shard.admin.get(shard.group, id))).stream())
+                .flatMap(shard ->
+                        AdminException.ifFound(() -> new Located(shard, shard.admin.get(shard.group, id))).stream())
                 .max(Comparator.comparing(found -> found.letter.message().stored()))
                 .orElseThrow(() -> new InvalidRequestException(
                         "no dead letter with id '" + id + "' of group " + shards.get(0).group));

@@ -1,14 +1,14 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.UsageException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +68,7 @@ final class DlqEditCommand extends QueueCommand {
         if (topic == null) {
             return fail("not sent: its original topic is unknown");
         }
-        if (Lookups.find(() -> admin.topics().get(topic)).isEmpty()) {
+        if (AdminException.ifFound(() -> admin.topics().get(topic)).isEmpty()) {
             return fail("not sent: topic '" + topic + "' does not exist");
         }
         var edit = new MessageAdmin.Edit(isRetry ? null : topic, body.orElse(null), change.properties());
@@ -78,16 +78,10 @@ final class DlqEditCommand extends QueueCommand {
             new OtherGroups(admin, group, context.err()).warnAbout(topic);
             var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("group", group);
-        fields.put("offset", dead.offset());
-        fields.put("topic", topic);
-        fields.put("id", dead.id());
-        printResult(
-                fields,
+        return printResult(
+                Fields.of("group", group, "offset", dead.offset(), "topic", topic, "id", dead.id()),
                 "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
                         + (isRetry ? "this group" : topic));
-        return ExitStatus.OK;
     }
 
     private int fail(String reason) {

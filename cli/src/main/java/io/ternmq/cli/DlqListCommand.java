@@ -1,10 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
-import java.io.IOException;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -21,18 +18,13 @@ final class DlqListCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         return server.administer(context, admin -> {
-            var listing = new Listing(
-                    new Column("GROUP", "group"),
-                    new Column("DEAD LETTERS", "deadLetters"),
-                    new Column("REDRIVEN", "redriven"),
-                    new Column("LEFT", "left"));
+            var listing = new Listing("group", "deadLetters", "redriven", "left");
             for (DeadLetterAdmin.Summary one : admin.deadLetters().summaries()) {
                 listing.row(one.group(), one.count(), one.count() - one.left(), one.left());
             }
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 }

@@ -1,15 +1,10 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.UsageException;
-import java.io.BufferedReader;
+import io.ternmq.cli.terminal.Fields;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -25,8 +20,8 @@ final class DlqPurgeCommand extends QueueCommand {
     @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
-    @Option(names = "--yes", description = "skip the confirmation")
-    private boolean yes;
+    @Mixin
+    private final PurgeConfirmation confirmation = new PurgeConfirmation();
 
     DlqPurgeCommand(CommandContext context) {
         super(context);
@@ -35,34 +30,18 @@ final class DlqPurgeCommand extends QueueCommand {
     @Override
     public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        if (!yes && !context.console().terminal()) {
-            throw new UsageException("purging the dead letters of group '" + group + "' (expected: --yes)");
-        }
+        confirmation.requirePossible(context, "the dead letters of group '" + group + "'");
         return server.administer(context, admin -> {
             long count = DeadLetterShard.all(admin, group).stream()
                     .mapToLong(DeadLetterShard::count)
                     .sum();
-            if (!yes && !isConfirmed(context, count + " dead letters of group " + group)) {
-                context.err().println("nothing was purged");
+            if (!confirmation.isConfirmed(context, count + " dead letters of group " + group)) {
                 return ExitStatus.FAILED;
             }
-            print(admin.deadLetters().purge(group).count());
-            return ExitStatus.OK;
+            long purged = admin.deadLetters().purge(group).count();
+            return printResult(
+                    Fields.of("group", group, "purged", purged),
+                    "purged " + purged + " dead letters of group " + group);
         });
-    }
-
-    static boolean isConfirmed(CommandContext context, String what) throws IOException {
-        context.err().print("Delete " + what + " permanently? Type 'yes': ");
-        context.err().flush();
-        var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
-        String answer = reader.readLine();
-        return answer != null && answer.strip().equals("yes");
-    }
-
-    private void print(long count) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("group", group);
-        fields.put("purged", count);
-        printResult(fields, "purged " + count + " dead letters of group " + group);
     }
 }

@@ -3,7 +3,6 @@ package io.ternmq.cli;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -41,7 +40,7 @@ abstract class DlqResendCommand extends QueueCommand {
     }
 
     @Override
-    public final Integer call() throws IOException {
+    public final Integer call() {
         check();
         return server.administer(context, admin -> {
             List<DeadLetterShard> shards = DeadLetterShard.all(admin, group);

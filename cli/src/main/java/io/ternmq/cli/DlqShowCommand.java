@@ -3,10 +3,10 @@ package io.ternmq.cli;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +58,7 @@ final class DlqShowCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
@@ -73,12 +73,6 @@ final class DlqShowCommand extends QueueCommand {
         });
     }
 
-    private static String failure(MessageDetails message) {
-        String reason = message.properties().getOrDefault(PropertyNames.FAILURE, "");
-        long atMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
-        return reason.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(atMs) + " " + reason;
-    }
-
     private void show(DeadLetterAdmin.DeadLetter letter) {
         shownCount++;
 
@@ -90,16 +84,16 @@ final class DlqShowCommand extends QueueCommand {
                 server.isDatabase() && !origin.isEmpty()
                         ? origin
                         : letter.message().topic());
+        String failure = message.properties().getOrDefault(PropertyNames.FAILURE, "");
+        long failedMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
-            fields.put("originTopic", origin);
-            fields.put("redriven", redriven);
-            fields.put("failure", message.properties().getOrDefault(PropertyNames.FAILURE, ""));
-            fields.put("failedMs", Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0")));
+            fields.putAll(
+                    Fields.of("originTopic", origin, "redriven", redriven, "failure", failure, "failedMs", failedMs));
             context.out().println(JsonText.line(fields));
         } else {
-            String suffix =
-                    "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "") + failure(message);
+            String suffix = "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "")
+                    + (failure.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(failedMs) + " " + failure);
             context.out().println(MessageFormat.line(message, hex) + suffix);
         }
     }

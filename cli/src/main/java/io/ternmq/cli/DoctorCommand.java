@@ -9,6 +9,7 @@ import io.ternmq.cli.doctor.Finding;
 import io.ternmq.cli.doctor.NodeChecks;
 import io.ternmq.cli.doctor.SupportBundle;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.remoting.HostPort;
@@ -17,9 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -80,7 +79,7 @@ final class DoctorCommand extends QueueCommand {
         if (common.json()) {
             context.out()
                     .println(JsonText.line(
-                            findings.stream().map(DoctorCommand::fields).toList()));
+                            findings.stream().map(Fields::ofRecord).toList()));
         }
         if (bundleFile != null) {
             bundle.write(bundleFile, findings);
@@ -91,12 +90,12 @@ final class DoctorCommand extends QueueCommand {
                 : ExitStatus.OK;
     }
 
-    private void examine(SupportBundle bundle) throws IOException {
+    private void examine(SupportBundle bundle) {
         try {
             if (!server.isHttp() && !server.isDatabase() && !isRouteReachable()) {
                 return;
             }
-            int unused = server.administer(context, false, server.timeout().plus(INSPECTION_TIME), admin -> {
+            server.administer(context, false, server.timeout().plus(INSPECTION_TIME), admin -> {
                 new Examination(admin, context.clock(), this::report).run();
                 if (bundleFile != null) {
                     bundle.collect(admin, this::report);
@@ -124,15 +123,5 @@ final class DoctorCommand extends QueueCommand {
             context.out().println(finding.text());
             context.out().flush();
         }
-    }
-
-    private static Map<String, Object> fields(Finding finding) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("level", finding.level());
-        fields.put("check", finding.check());
-        fields.put("node", finding.node());
-        fields.put("detail", finding.detail());
-        fields.put("remedy", finding.remedy());
-        return fields;
     }
 }

@@ -5,13 +5,9 @@ import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,8 +96,7 @@ final class GrantCommands extends HelpOption {
                             paramLabel = "FILTER",
                             description = "allow MQTT clients to receive from this topic filter; repeatable")
                     @Nullable
-                    List<String> subscribe)
-            throws IOException {
+                    List<String> subscribe) {
         Map<Grant.Resource, Set<Right>> rights = new LinkedHashMap<>();
         put(rights, Grant.Kind.TOPIC, send, Right.SEND);
         put(rights, Grant.Kind.TOPIC, receive, Right.RECEIVE);
@@ -114,13 +109,9 @@ final class GrantCommands extends HelpOption {
             throw new UsageException(
                     "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish or --subscribe)");
         }
-        return change(
-                server,
-                common,
-                name,
-                rights.entrySet(),
-                (accounts, one) -> accounts.grant(
-                        name, new Grant(one.getKey().kind(), one.getKey().pattern(), one.getValue())));
+        List<Grant> grants = new ArrayList<>();
+        rights.forEach((resource, set) -> grants.add(new Grant(resource.kind(), resource.pattern(), set)));
+        return change(server, common, name, grants, (accounts, grant) -> accounts.grant(name, grant));
     }
 
     private static void put(
@@ -168,19 +159,22 @@ final class GrantCommands extends HelpOption {
                             paramLabel = "FILTER",
                             description = "MQTT topic filter, exactly as granted; repeatable")
                     @Nullable
-                    List<String> filters)
-            throws IOException {
-        List<Grant.Resource> requests = new ArrayList<>();
-        (filters == null ? List.<String>of() : filters)
-                .forEach(filter -> requests.add(new Grant.Resource(Grant.Kind.MQTT, filter)));
-        (topics == null ? List.<String>of() : topics)
-                .forEach(topic -> requests.add(new Grant.Resource(Grant.Kind.TOPIC, topic)));
-        (groups == null ? List.<String>of() : groups)
-                .forEach(group -> requests.add(new Grant.Resource(Grant.Kind.GROUP, group)));
+                    List<String> filters) {
+        List<Grant.Resource> requests = new ArrayList<>(resources(Grant.Kind.MQTT, filters));
+        requests.addAll(resources(Grant.Kind.TOPIC, topics));
+        requests.addAll(resources(Grant.Kind.GROUP, groups));
         if (requests.isEmpty()) {
             throw new UsageException("rights on what? (expected: --topic, --group or --mqtt)");
         }
         return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
+    }
+
+    private static List<Grant.Resource> resources(Grant.Kind kind, @Nullable List<String> patterns) {
+        return patterns == null
+                ? List.of()
+                : patterns.stream()
+                        .map(pattern -> new Grant.Resource(kind, pattern))
+                        .toList();
     }
 
     /** @param steps the grants or revocations to apply in order; must not be empty */
@@ -188,21 +182,18 @@ final class GrantCommands extends HelpOption {
             ServerOptions server,
             CommonOptions common,
             String name,
-            Collection<T> steps,
-            BiFunction<AccountAdmin, T, AccountView> apply)
-            throws IOException {
+            List<T> steps,
+            BiFunction<AccountAdmin, T, AccountView> apply) {
         return server.administer(context, admin -> {
             List<AccountView> results = steps.stream()
                     .map(step -> apply.apply(admin.accounts(), step))
                     .toList();
             AccountView user = results.get(results.size() - 1);
             String grants = String.join(" ", UserCommands.grants(user));
-            context.out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(UserCommands.fields(user))
-                                    : "user " + name + " has " + (grants.isEmpty() ? "no grants" : grants));
-            return ExitStatus.OK;
+            return context.print(
+                    common,
+                    UserCommands.fields(user),
+                    "user " + name + " has " + (grants.isEmpty() ? "no grants" : grants));
         });
     }
 }

@@ -1,10 +1,8 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
-import java.io.IOException;
-import java.util.LinkedHashMap;
+import io.ternmq.cli.terminal.Fields;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,29 +35,23 @@ final class GroupCreateCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
         GroupAdmin.Change change = options.change(server);
         return server.administerOrCreate(context, admin -> {
-            Optional<Map<String, Object>> known =
-                    Lookups.find(() -> admin.groups().get(group)).map(view -> GroupOptions.fields(admin, group));
+            Optional<Map<String, Object>> known = AdminException.ifFound(
+                            () -> admin.groups().get(group))
+                    .map(view -> GroupOptions.fields(admin, group));
             Map<String, Object> fields =
                     GroupOptions.fields(admin, admin.groups().put(group, change).name());
-            if (common.json()) {
-                Map<String, Object> line = new LinkedHashMap<>();
-                line.put("group", group);
-                line.put("created", known.isEmpty());
-                line.putAll(fields);
-                context.out().println(JsonText.line(line));
-            } else {
-                String what = known.map(before -> " already exists"
-                                + (before.equals(fields) && !Lookups.hasSettings(admin)
-                                        ? ""
-                                        : ": " + Changes.text(before, fields)))
-                        .orElse(" is created");
-                context.out().println("group " + group + what);
-            }
-            return ExitStatus.OK;
+            Map<String, Object> json = Fields.of("group", group, "created", known.isEmpty());
+            json.putAll(fields);
+            String what = known.map(before -> " already exists"
+                            + (before.equals(fields) && !Lookups.hasSettings(admin)
+                                    ? ""
+                                    : ": " + Changes.text(before, fields)))
+                    .orElse(" is created");
+            return printResult(json, "group " + group + what);
         });
     }
 }

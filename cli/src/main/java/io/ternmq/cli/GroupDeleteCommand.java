@@ -1,8 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupView;
-import io.ternmq.cli.terminal.ExitStatus;
-import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -25,13 +23,13 @@ final class GroupDeleteCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
         return server.administer(context, admin -> {
             GroupView deleted =
                     admin.groups().delete(Lookups.group(admin, group).name());
-            printResult(Map.of("group", deleted.name(), "deleted", true), "group " + deleted.name() + " is deleted");
-            return ExitStatus.OK;
+            return printResult(
+                    Map.of("group", deleted.name(), "deleted", true), "group " + deleted.name() + " is deleted");
         });
     }
 }

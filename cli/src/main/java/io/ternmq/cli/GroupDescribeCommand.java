@@ -5,13 +5,11 @@ import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +37,7 @@ final class GroupDescribeCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
         return server.administer(context, admin -> {
             GroupView view = Lookups.group(admin, group);
@@ -47,27 +45,18 @@ final class GroupDescribeCommand extends QueueCommand {
             Listing queues = queues(admin, view);
             Map<String, Object> settings = GroupOptions.fields(admin, group);
             boolean knowsClients = admin.capabilities().contains(Capability.MEMBERS);
+            Listing table = table(members, knowsClients);
             PrintWriter out = context.out();
             if (common.json()) {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("group", group);
-                fields.put(
-                        "members",
-                        knowsClients
-                                ? table(members).objects()
-                                : members.stream()
-                                        .map(member -> Map.of("clientId", member.clientId()))
-                                        .toList());
-                fields.put("queues", queues.objects());
-                fields.put("settings", settings);
-                out.println(JsonText.line(fields));
+                out.println(JsonText.line(Fields.of(
+                        "group", group, "members", table.objects(), "queues", queues.objects(), "settings", settings)));
                 return ExitStatus.OK;
             }
             out.println("group " + group + ": " + members.size() + " members, lag " + view.lagMessages());
             if (!knowsClients) {
                 members.forEach(member -> out.println("member " + member.clientId()));
             } else if (!members.isEmpty()) {
-                table(members).print(false, out);
+                table.print(false, out);
             }
             if (queues.size() > 0) {
                 queues.print(false, out);
@@ -77,12 +66,11 @@ final class GroupDescribeCommand extends QueueCommand {
         });
     }
 
-    private static Listing table(List<MemberView> members) {
-        var table = new Listing(
-                new Column("MEMBER", "clientId"),
-                new Column("ADDRESS", "address"),
-                new Column("LANGUAGE", "language"),
-                new Column("VERSION", "version"));
+    private static Listing table(List<MemberView> members, boolean knowsClients) {
+        var table = new Listing("clientId", "address", "language", "version").titled("clientId", "MEMBER");
+        if (!knowsClients) {
+            List.of("address", "language", "version").forEach(table::omit);
+        }
         members.stream()
                 .sorted(Comparator.comparing(MemberView::clientId))
                 .forEach(member -> table.row(member.clientId(), member.address(), member.language(), member.version()));
@@ -90,13 +78,7 @@ final class GroupDescribeCommand extends QueueCommand {
     }
 
     private static Listing queues(ServerAdmin admin, GroupView view) {
-        var table = new Listing(
-                new Column("TOPIC", "topic"),
-                new Column("BROKER", "broker"),
-                new Column("QUEUE", "queue"),
-                new Column("END", "end"),
-                new Column("OFFSET", "offset"),
-                new Column("LAG", "lag"));
+        var table = new Listing("topic", "broker", "queue", "end", "offset", "lag");
         for (GroupView.TopicProgress topic : view.topics()) {
             for (GroupView.PartitionProgress queue :
                     Objects.requireNonNullElse(topic.partitions(), List.<GroupView.PartitionProgress>of())) {

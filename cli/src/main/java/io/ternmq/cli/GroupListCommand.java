@@ -1,13 +1,8 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupView;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.admin.SystemNames;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,23 +23,18 @@ final class GroupListCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         return server.administer(context, admin -> {
-            List<Column> columns = List.of(
-                    new Column("GROUP", "group"),
-                    new Column("MEMBERS", "members"),
-                    new Column("LAG", "lag"),
-                    new Column("RETRIES", "retryMax"));
-            int count = Lookups.hasSettings(admin) ? columns.size() : columns.size() - 1;
-            var listing = new Listing(columns.subList(0, count).toArray(Column[]::new));
+            var listing = new Listing("group", "members", "lag", "retryMax").titled("retryMax", "RETRIES");
+            if (!Lookups.hasSettings(admin)) {
+                listing.omit("retryMax");
+            }
             for (GroupView group : Lookups.groups(admin)) {
                 if (all || !SystemNames.isGroup(group.name())) {
-                    Object[] cells = {group.name(), group.members(), group.lagMessages(), group.retriesMax()};
-                    listing.row(Arrays.copyOf(cells, count));
+                    listing.row(group.name(), group.members(), group.lagMessages(), group.retriesMax());
                 }
             }
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 }

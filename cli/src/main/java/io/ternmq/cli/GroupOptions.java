@@ -11,10 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -93,43 +91,41 @@ final class GroupOptions {
 
     /** @throws UsageException if an option is invalid */
     GroupAdmin.Change change(ServerOptions server) {
+        server.requireServerFor("--rate", rate);
+        server.requireServerFor("--client-rate", clientRate);
+        server.requireServerFor("--byte-rate", byteRate);
+        server.requireServerFor("--client-byte-rate", clientByteRate);
+        server.requireServerFor("--broadcast", broadcast);
+        server.requireServerFor("--retry-delays", retryDelays);
         Map<String, String> limits = new TreeMap<>();
-        BiConsumer<String, Long> limit =
-                (name, perSecond) -> limits.put(name, perSecond == 0 ? "" : perSecond.toString());
-        given(server, "--rate", rate)
-                .ifPresent(count -> limit.accept(MESSAGES, Ranges.check("--rate", count, 0, RATE_MAX)));
-        given(server, "--client-rate", clientRate)
-                .ifPresent(count -> limit.accept(CLIENT_MESSAGES, Ranges.check("--client-rate", count, 0, RATE_MAX)));
-        given(server, "--byte-rate", byteRate)
-                .ifPresent(size -> limit.accept(BYTES, Amounts.bytes("--byte-rate", size, 0, BYTE_RATE_MAX)));
-        given(server, "--client-byte-rate", clientByteRate)
-                .ifPresent(size ->
-                        limit.accept(CLIENT_BYTES, Amounts.bytes("--client-byte-rate", size, 0, BYTE_RATE_MAX)));
+        putLimit(limits, MESSAGES, rate == null ? null : Ranges.check("--rate", rate, 0, RATE_MAX));
+        putLimit(
+                limits,
+                CLIENT_MESSAGES,
+                clientRate == null ? null : Ranges.check("--client-rate", clientRate, 0, RATE_MAX));
+        putLimit(limits, BYTES, bytes("--byte-rate", byteRate));
+        putLimit(limits, CLIENT_BYTES, bytes("--client-byte-rate", clientByteRate));
         return new GroupAdmin.Change(
-                Optional.ofNullable(consuming)
-                        .map(text -> Amounts.isOn("--consuming", text))
-                        .orElse(null),
-                given(server, "--broadcast", broadcast)
-                        .map(text -> Amounts.isOn("--broadcast", text))
-                        .orElse(null),
-                Optional.ofNullable(ordered)
-                        .map(text -> Amounts.isOn("--ordered", text))
-                        .orElse(null),
-                Optional.ofNullable(retries)
-                        .map(count -> Ranges.check("--retries", count, 0, RETRIES_MAX))
-                        .orElse(null),
-                given(server, "--retry-delays", retryDelays)
-                        .map(text -> delays(text.toLowerCase(Locale.ROOT)))
-                        .orElse(null),
+                isOn("--consuming", consuming),
+                isOn("--broadcast", broadcast),
+                isOn("--ordered", ordered),
+                retries == null ? null : Ranges.check("--retries", retries, 0, RETRIES_MAX),
+                retryDelays == null ? null : delays(retryDelays.toLowerCase(Locale.ROOT)),
                 limits.isEmpty() ? null : limits);
     }
 
-    /** Returns the value of an option that only a server supports. */
-    private static <T> Optional<T> given(ServerOptions server, String option, @Nullable T value) {
-        if (value != null) {
-            server.requireServerFor(option + " " + value);
+    private static void putLimit(Map<String, String> limits, String name, @Nullable Long perSecond) {
+        if (perSecond != null) {
+            limits.put(name, perSecond == 0 ? "" : perSecond.toString());
         }
-        return Optional.ofNullable(value);
+    }
+
+    private static @Nullable Long bytes(String option, @Nullable String text) {
+        return text == null ? null : Amounts.bytes(option, text, 0, BYTE_RATE_MAX);
+    }
+
+    private static @Nullable Boolean isOn(String option, @Nullable String text) {
+        return text == null ? null : Amounts.isOn(option, text);
     }
 
     private static Backoff delays(String text) {

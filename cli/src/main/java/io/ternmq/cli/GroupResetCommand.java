@@ -3,13 +3,10 @@ package io.ternmq.cli;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,7 +44,7 @@ final class GroupResetCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
         NameArguments.checkTopic(topic);
         long nowMs = context.clock().time();
@@ -73,16 +70,11 @@ final class GroupResetCommand extends QueueCommand {
     }
 
     private void print(ServerAdmin admin, OffsetAdmin.Reset reset) {
-        var queues = new Listing(
-                new Column("BROKER", "broker"), new Column("QUEUE", "queue"), new Column("OFFSET", "offset"));
+        var queues = new Listing("broker", "queue", "offset");
         reset.partitions()
                 .forEach(queue -> queues.row(Lookups.broker(admin, queue.broker()), queue.partition(), queue.to()));
         if (common.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("group", group);
-            fields.put("topic", topic);
-            fields.put("queues", queues.objects());
-            context.out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(Fields.of("group", group, "topic", topic, "queues", queues.objects())));
         } else {
             queues.print(false, context.out());
         }

@@ -1,9 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.cli.terminal.ExitStatus;
-import java.io.IOException;
-import java.util.LinkedHashMap;
+import io.ternmq.cli.terminal.Fields;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +32,7 @@ final class GroupSetCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkGroup(group);
 
         GroupAdmin.Change change = options.change(server);
@@ -43,10 +41,9 @@ final class GroupSetCommand extends QueueCommand {
                     GroupOptions.fields(admin, Lookups.group(admin, group).name());
             Map<String, Object> after =
                     GroupOptions.fields(admin, admin.groups().put(group, change).name());
-            Map<String, Object> line = new LinkedHashMap<>(Map.of("group", group));
+            Map<String, Object> line = Fields.of("group", group);
             line.putAll(after);
-            printResult(line, "group " + group + ": " + Changes.text(before, after));
-            return ExitStatus.OK;
+            return printResult(line, "group " + group + ": " + Changes.text(before, after));
         });
     }
 }

@@ -4,10 +4,9 @@ import io.ternmq.Health;
 import io.ternmq.TernMQException;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -28,10 +27,7 @@ final class HealthCommand extends QueueCommand {
     public Integer call() {
         Health health = health();
         if (common.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("status", health.status().name());
-            fields.put("reasons", health.reasons());
-            context.out().println(JsonText.line(fields));
+            context.out().println(JsonText.line(Fields.of("status", health.status(), "reasons", health.reasons())));
         } else {
             context.out().println(health.status().name().toLowerCase(Locale.ROOT));
             health.reasons().forEach(context.out()::println);

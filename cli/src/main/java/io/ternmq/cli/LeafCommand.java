@@ -1,7 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.client.json.JsonText;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
@@ -17,8 +16,7 @@ public abstract class LeafCommand implements Callable<Integer> {
         this.context = context;
     }
 
-    /** Prints one line: the JSON value with {@code --json}, and otherwise the text. */
-    protected final void printResult(Object json, String text) {
-        context.out().println(common.json() ? JsonText.line(json) : text);
+    protected final int printResult(Object json, String text) {
+        return context.print(common, json, text);
     }
 }

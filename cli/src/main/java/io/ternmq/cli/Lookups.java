@@ -13,7 +13,6 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.client.QueueAccess;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,27 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lookups {
     private Lookups() {}
-
-    /** Returns empty if the subject of the call does not exist. */
-    static <T> Optional<T> find(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (AdminException rejected) {
-            if (rejected.kind() == AdminException.Kind.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw rejected;
-        }
-    }
-
-    /** Runs a change, and returns false if its subject does not exist. */
-    static boolean attempt(Runnable change) {
-        return find(() -> {
-                    change.run();
-                    return true;
-                })
-                .isPresent();
-    }
 
     static List<TopicView> topics(AdminAreas admin, boolean withInternal) {
         return Page.all(
@@ -56,28 +34,18 @@ final class Lookups {
 
     /** @throws InvalidRequestException with a spelling suggestion, if there is no such topic */
     static TopicView topic(AdminAreas admin, String name) {
-        return find(() -> admin.topics().get(name))
-                .orElseThrow(() -> QueueAccess.missing(
-                        "topic",
-                        name,
-                        ifPermitted(
-                                () -> topics(admin, false).stream()
-                                        .map(TopicView::name)
-                                        .toList(),
-                                List.of())));
+        Supplier<List<String>> known =
+                () -> topics(admin, false).stream().map(TopicView::name).toList();
+        return AdminException.ifFound(() -> admin.topics().get(name))
+                .orElseThrow(() -> QueueAccess.missing("topic", name, ifPermitted(known, List.of())));
     }
 
     /** @throws InvalidRequestException with a spelling suggestion, if there is no such group */
     static GroupView group(AdminAreas admin, String name) {
-        return find(() -> admin.groups().get(name))
-                .orElseThrow(() -> QueueAccess.missing(
-                        "group",
-                        name,
-                        ifPermitted(
-                                () -> groups(admin).stream()
-                                        .map(GroupView::name)
-                                        .toList(),
-                                List.of())));
+        Supplier<List<String>> known =
+                () -> groups(admin).stream().map(GroupView::name).toList();
+        return AdminException.ifFound(() -> admin.groups().get(name))
+                .orElseThrow(() -> QueueAccess.missing("group", name, ifPermitted(known, List.of())));
     }
 
     /**

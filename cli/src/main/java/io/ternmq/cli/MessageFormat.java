@@ -4,6 +4,7 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.mqtt.CliMqttClient;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -50,10 +51,8 @@ final class MessageFormat {
     }
 
     static String json(CliMqttClient.Incoming message) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", message.topic());
-        fields.put("qos", message.qos());
-        fields.put("retained", message.isRetained());
+        Map<String, Object> fields =
+                Fields.of("topic", message.topic(), "qos", message.qos(), "retained", message.isRetained());
         fields.put("properties", message.properties());
         putBody(fields, message.body());
         return JsonText.line(fields);

@@ -4,21 +4,18 @@ import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.TextTable;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,27 +69,12 @@ final class MqttCommands extends HelpOption {
             @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only this user's sessions")
                     String user,
             @Option(names = "--connected", description = "only connected clients") boolean connected,
-            @Option(names = "--offline", description = "only offline clients") boolean offline)
-            throws IOException {
+            @Option(names = "--offline", description = "only offline clients") boolean offline) {
         if (connected && offline) {
             throw new UsageException("--connected and --offline together (expected: one of them)");
         }
         var query = new MqttAdmin.SessionQuery(prefix, user, (connected || offline) ? connected : null);
-        return list(
-                options,
-                (mqtt, page) -> mqtt.sessions(query, page),
-                session -> fields(
-                        "clientId", session.clientId(),
-                        "user", session.user(),
-                        "connected", session.connected(),
-                        "address", session.address(),
-                        "persistent", session.persistent(),
-                        "expiresAt",
-                                session.expiresAt() == null
-                                        ? null
-                                        : session.expiresAt().toString(),
-                        "subscriptions", session.subscriptions(),
-                        "queuedMessages", session.queuedMessages()));
+        return list(options, (mqtt, page) -> mqtt.sessions(query, page), Fields::ofRecord);
     }
 
     @Command(
@@ -115,18 +97,8 @@ final class MqttCommands extends HelpOption {
                             paramLabel = "TOPIC",
                             defaultValue = "",
                             description = "only those that match this MQTT topic")
-                    String topic)
-            throws IOException {
-        return list(
-                options,
-                (mqtt, page) -> mqtt.subscriptions(clientId, topic, page),
-                one -> fields(
-                        "clientId", one.clientId(),
-                        "filter", one.filter(),
-                        "qos", one.qos(),
-                        "noLocal", one.noLocal(),
-                        "retainAsPublished", one.retainAsPublished(),
-                        "connected", one.connected()));
+                    String topic) {
+        return list(options, (mqtt, page) -> mqtt.subscriptions(clientId, topic, page), Fields::ofRecord);
     }
 
     @Command(
@@ -144,34 +116,19 @@ final class MqttCommands extends HelpOption {
                             arity = "0..1",
                             defaultValue = "#",
                             description = "only topics that match this filter")
-                    String filter)
-            throws IOException {
+                    String filter) {
         boolean isJson = options.common.json();
-        return list(
-                options,
-                (mqtt, page) -> mqtt.retained(filter, isJson ? 4_096 : TABLE_BODY_BYTES_MAX, page),
-                message -> {
-                    Map<String, Object> fields = fields(
-                            "topic", message.topic(),
-                            "qos", message.qos(),
-                            "stored", message.stored().toString(),
-                            "bodyBytes", message.bodyBytes());
-                    if (isJson) {
-                        MessageFormat.putBody(fields, message.body());
-                    } else {
-                        fields.put(
-                                "body",
-                                MessageFormat.body(message.body(), false).replaceAll("\\s", " "));
-                    }
-                    return fields;
-                });
+        int bodyBytesMax = isJson ? 4_096 : TABLE_BODY_BYTES_MAX;
+        return list(options, (mqtt, page) -> mqtt.retained(filter, bodyBytesMax, page), one -> fields(one, isJson));
     }
 
-    /** Builds a row from alternating names and values; an absent value becomes an empty string. */
-    private static Map<String, Object> fields(@Nullable Object... pairs) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < pairs.length; i += 2) {
-            fields.put(String.valueOf(pairs[i]), Objects.requireNonNullElse(pairs[i + 1], ""));
+    private static Map<String, Object> fields(MqttAdmin.RetainedMessage message, boolean isJson) {
+        Map<String, Object> fields = Fields.ofRecord(message);
+        fields.remove("body");
+        if (isJson) {
+            MessageFormat.putBody(fields, message.body());
+        } else {
+            fields.put("body", MessageFormat.body(message.body(), false).replaceAll("\\s", " "));
         }
         return fields;
     }
@@ -180,8 +137,7 @@ final class MqttCommands extends HelpOption {
     private <T> int list(
             ListOptions options,
             BiFunction<MqttAdmin, Page.Request, Page<T>> pages,
-            Function<T, Map<String, Object>> fields)
-            throws IOException {
+            Function<T, Map<String, Object>> fields) {
         long countMax =
                 Ranges.check("--max", options.countMax, 0, Long.MAX_VALUE) == 0 ? Long.MAX_VALUE : options.countMax;
         PrintWriter out = context.out();
@@ -226,8 +182,7 @@ final class MqttCommands extends HelpOption {
     int deleteSession(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "CLIENT", description = "client id") String clientId)
-            throws IOException {
+            @Parameters(paramLabel = "CLIENT", description = "client id") String clientId) {
         return server.administer(context, admin -> {
             admin.mqtt().deleteSession(clientId);
             return report(common, 1, "the session of " + clientId + " is deleted");
@@ -245,8 +200,7 @@ final class MqttCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "CLIENT", description = "client id") String clientId,
-            @Parameters(paramLabel = "FILTER", description = "topic filter, exactly as subscribed") String filter)
-            throws IOException {
+            @Parameters(paramLabel = "FILTER", description = "topic filter, exactly as subscribed") String filter) {
         return server.administer(context, admin -> {
             admin.mqtt().deleteSubscription(clientId, filter);
             return report(common, 1, "the subscription of " + clientId + " to " + filter + " is deleted");
@@ -263,8 +217,7 @@ final class MqttCommands extends HelpOption {
     int deleteRetained(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "FILTER", description = "MQTT topic or filter") String filter)
-            throws IOException {
+            @Parameters(paramLabel = "FILTER", description = "MQTT topic or filter") String filter) {
         return server.administer(context, false, server.timeout().plusMinutes(1), admin -> {
             long deleted = 0;
             for (String next = ""; next != null; ) {
@@ -277,7 +230,6 @@ final class MqttCommands extends HelpOption {
     }
 
     private int report(CommonOptions common, long deleted, String text) {
-        context.out().println(common.json() ? JsonText.line(Map.of("deleted", deleted)) : text);
-        return ExitStatus.OK;
+        return context.print(common, Map.of("deleted", deleted), text);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import java.io.PrintWriter;
@@ -28,7 +29,7 @@ final class OtherGroups {
         if (!topics.add(topic)) {
             return;
         }
-        List<String> others = Lookups.find(() -> admin.topics().groups(topic)).orElse(List.of()).stream()
+        List<String> others = AdminException.ifFound(() -> admin.topics().groups(topic)).orElse(List.of()).stream()
                 .map(TopicAdmin.TopicGroup::group)
                 .filter(name -> !name.equals(group))
                 .sorted()

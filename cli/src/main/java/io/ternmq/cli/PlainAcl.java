@@ -1,16 +1,19 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
 import io.ternmq.cli.terminal.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,18 +50,16 @@ final class PlainAcl {
     private final List<User> users = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /**
-     * A user to create.
-     *
-     * @param name the access key
-     * @param fields the request fields for the server
-     */
-    record User(String name, boolean admin, Map<String, String> fields) {
+    /** @param name the access key */
+    record User(String name, Role role, String secret, List<Grant> grants) {
+        AccountChange change() {
+            return new AccountChange(role, null, null, secret, grants);
+        }
 
         /** Omits the secret. */
         @Override
         public String toString() {
-            return name + ", " + fields.get("role") + ", " + fields.get("grants");
+            return name + ", " + change();
         }
     }
 
@@ -91,7 +92,7 @@ final class PlainAcl {
     /** Returns the users, administrators first, because the first user must be an administrator. */
     List<User> users() {
         return users.stream()
-                .sorted((one, other) -> Boolean.compare(other.admin(), one.admin()))
+                .sorted(Comparator.comparing(User::role).reversed())
                 .toList();
     }
 
@@ -132,25 +133,21 @@ final class PlainAcl {
             }
         }
         boolean admin = text(account, "admin", "false").equalsIgnoreCase("true");
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("secret", secret);
-        fields.put("role", admin ? "admin" : "application");
-        List<String> grants = new ArrayList<>();
+        List<Grant> grants = new ArrayList<>();
         if (!admin) {
-            grants(account, "topic", "defaultTopicPerm", "topicPerms", grants);
-            grants(account, "group", "defaultGroupPerm", "groupPerms", grants);
+            grants(account, Grant.Kind.TOPIC, "defaultTopicPerm", "topicPerms", grants);
+            grants(account, Grant.Kind.GROUP, "defaultGroupPerm", "groupPerms", grants);
         }
-        fields.put("grants", String.join(" ", grants));
-        return new User(name, admin, fields);
+        return new User(name, admin ? Role.ADMIN : Role.APPLICATION, secret, grants);
     }
 
     /**
      * Converts an account's topic or group permissions to grants. TernMQ's grants only add permissions, so an entry
      * that allows less than the account's default cannot be expressed and fails the import.
      */
-    private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
+    private void grants(MappingNode account, Grant.Kind kind, String defaultName, String listName, List<Grant> grants) {
         Node defaultNode = value(account, defaultName);
-        Set<String> defaultRights =
+        Set<Right> defaultRights =
                 defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
         add(grants, kind, "*", defaultRights);
         Node list = value(account, listName);
@@ -160,38 +157,38 @@ final class PlainAcl {
             if (equals < 1) {
                 throw invalid(entry, listName + ": " + text, "NAME=PUB|SUB");
             }
-            Set<String> rights = rights(kind, entry, text.substring(equals + 1));
+            Set<Right> rights = rights(kind, entry, text.substring(equals + 1));
             if (!rights.containsAll(defaultRights)) {
                 throw invalid(
                         entry,
                         listName + ": " + text + ", less than " + defaultName,
-                        defaultName + ": DENY, and each " + kind
+                        defaultName + ": DENY, and each " + kind.label()
                                 + " that is allowed, since permissions are only additive");
             }
             add(grants, kind, text.substring(0, equals).strip(), rights);
         }
     }
 
-    private static void add(List<String> grants, String kind, String name, Set<String> rights) {
+    private static void add(List<Grant> grants, Grant.Kind kind, String name, Set<Right> rights) {
         if (!rights.isEmpty()) {
-            grants.add(kind + ":" + name + "=" + String.join(",", rights));
+            grants.add(new Grant(kind, name, rights));
         }
     }
 
     /** PUB has no meaning for a group and is ignored. */
-    private Set<String> rights(String kind, Node where, String text) {
-        Set<String> rights = new LinkedHashSet<>();
+    private Set<Right> rights(Grant.Kind kind, Node where, String text) {
+        Set<Right> rights = EnumSet.noneOf(Right.class);
         for (String word : text.strip().toUpperCase(Locale.ROOT).split("\\|", -1)) {
             switch (word.strip()) {
-                case "PUB" -> rights.add("send");
-                case "SUB" -> rights.add("receive");
-                case "ANY" -> rights.addAll(List.of("send", "receive"));
+                case "PUB" -> rights.add(Right.SEND);
+                case "SUB" -> rights.add(Right.RECEIVE);
+                case "ANY" -> rights.addAll(List.of(Right.SEND, Right.RECEIVE));
                 case DENY, "" -> {}
                 default -> throw invalid(where, "permission: " + word.strip(), "PUB, SUB, PUB|SUB or DENY");
             }
         }
-        if (kind.equals("group")) {
-            rights.remove("send");
+        if (kind == Grant.Kind.GROUP) {
+            rights.remove(Right.SEND);
         }
         return rights;
     }

@@ -150,10 +150,9 @@ final class PubCommand extends QueueCommand {
             }
             client.finish();
         }
-        printResult(
+        return printResult(
                 Map.of("topic", topic, "sent", count),
                 "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
-        return ExitStatus.OK;
     }
 
     private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender)

@@ -9,10 +9,10 @@ import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.client.json.JsonText;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,11 +130,8 @@ final class RedriveRun {
             countByTopic.merge(String.valueOf(letter.originTopic()), 1L, Long::sum);
             return;
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("offset", letter.message().offset());
-        fields.put("id", letter.message().id());
-        fields.put("reason", problem);
-        failures.add(fields);
+        failures.add(Fields.of(
+                "offset", letter.message().offset(), "id", letter.message().id(), "reason", problem));
     }
 
     /**
@@ -146,12 +143,8 @@ final class RedriveRun {
     int report(long left, boolean json, boolean namesTopics) {
         progress.clear();
         if (json) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("group", group);
-            fields.put(action.participle, count);
-            fields.put("topics", countByTopic);
-            fields.put("failed", failures);
-            fields.put("left", left);
+            Map<String, Object> fields = Fields.of(
+                    "group", group, action.participle, count, "topics", countByTopic, "failed", failures, "left", left);
             if (action == Action.REDRIVE) {
                 fields.put("otherGroups", otherGroups.names());
             }

@@ -1,10 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,17 +35,5 @@ final class RescheduleOptions {
             return TimeArgument.future("--at", at, nowMs);
         }
         return nowMs + (delay == null ? SOONEST : Amounts.duration("--delay", delay, SOONEST, LATEST)).toMillis();
-    }
-
-    /** Formats the output that confirms a message's new delivery time. */
-    static String text(String topic, String id, long dueMs, long nowMs, boolean json) {
-        if (!json) {
-            return id + " is due " + TimeArgument.describe(dueMs, nowMs);
-        }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", topic);
-        fields.put("id", id);
-        fields.put("dueMs", dueMs);
-        return JsonText.line(fields);
     }
 }

@@ -8,13 +8,10 @@ import io.ternmq.ScheduleStatus;
 import io.ternmq.Schedules;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.RawArguments;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
 import io.ternmq.runtime.admin.TranslatedSchedules;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -36,6 +33,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
 final class ScheduleCommands extends HelpOption {
+    private static final String JSON =
+            "With --json it prints an object: schedule, timing, topic, paused, next (times), sent.";
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(366);
 
@@ -53,15 +52,7 @@ final class ScheduleCommands extends HelpOption {
             },
             footer = {"", "Example:", "  tern schedule list"})
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
-        var listing = new Listing(
-                new Column("SCHEDULE", "schedule"),
-                new Column("TIMING", "timing"),
-                new Column("TOPIC", "topic"),
-                new Column("PAUSED", "paused"),
-                new Column("NEXT", "next"),
-                new Column("SENT", "sent"),
-                new Column("LAST", "last"),
-                new Column("PROBLEM", "problem"));
+        var listing = new Listing("schedule", "timing", "topic", "paused", "next", "sent", "last", "problem");
         for (ScheduleStatus one : call(server, Schedules::list)) {
             listing.row(
                     one.name(),
@@ -73,15 +64,14 @@ final class ScheduleCommands extends HelpOption {
                     one.last().map(Instant::toString).orElse(""),
                     one.problem().orElse(""));
         }
-        listing.print(common.json(), context.out());
-        return ExitStatus.OK;
+        return context.print(common, listing);
     }
 
     @Command(
             name = "put",
             description = {
                 "Creates or replaces a schedule. Each run sends exactly one message, even across crashes.",
-                "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
+                JSON
             },
             footer = {
                 "",
@@ -124,14 +114,8 @@ final class ScheduleCommands extends HelpOption {
                 .missed(Amounts.constant("--missed", MissedTicks.class, missed));
         Schedule zoned = zone == null ? schedule : schedule.timeZone(zone(zone));
         ScheduleStatus created = call(server, schedules -> schedules.put(zoned));
-        if (common.json()) {
-            context.out().println(JsonText.line(fields(created)));
-        } else {
-            context.out()
-                    .println("schedule " + name + " sends next at "
-                            + created.next().stream().map(Instant::toString).collect(Collectors.joining(", ")));
-        }
-        return ExitStatus.OK;
+        String next = created.next().stream().map(Instant::toString).collect(Collectors.joining(", "));
+        return context.print(common, fields(created), "schedule " + name + " sends next at " + next);
     }
 
     private static Schedule schedule(
@@ -158,10 +142,7 @@ final class ScheduleCommands extends HelpOption {
 
     @Command(
             name = "pause",
-            description = {
-                "Pauses a schedule until it is resumed.",
-                "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
-            },
+            description = {"Pauses a schedule until it is resumed.", JSON},
             footer = {"", "Example:", "  tern schedule pause daily-report"})
     int pause(
             @Mixin ServerOptions server,
@@ -172,10 +153,7 @@ final class ScheduleCommands extends HelpOption {
 
     @Command(
             name = "resume",
-            description = {
-                "Resumes a schedule, starting with its next run.",
-                "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
-            },
+            description = {"Resumes a schedule, starting with its next run.", JSON},
             footer = {"", "Example:", "  tern schedule resume daily-report"})
     int resume(
             @Mixin ServerOptions server,
@@ -186,10 +164,7 @@ final class ScheduleCommands extends HelpOption {
 
     @Command(
             name = "run",
-            description = {
-                "Sends a schedule's message now, in addition to its regular runs.",
-                "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
-            },
+            description = {"Sends a schedule's message now, in addition to its regular runs.", JSON},
             footer = {"", "Example:", "  tern schedule run daily-report"})
     int run(
             @Mixin ServerOptions server,
@@ -200,10 +175,7 @@ final class ScheduleCommands extends HelpOption {
 
     @Command(
             name = "delete",
-            description = {
-                "Deletes a schedule, without confirmation. Messages already sent are kept.",
-                "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
-            },
+            description = {"Deletes a schedule, without confirmation. Messages already sent are kept.", JSON},
             footer = {"", "Example:", "  tern schedule delete daily-report"})
     int delete(
             @Mixin ServerOptions server,
@@ -219,8 +191,7 @@ final class ScheduleCommands extends HelpOption {
             String outcome,
             Function<Schedules, ScheduleStatus> change) {
         ScheduleStatus status = call(server, change);
-        context.out().println(common.json() ? JsonText.line(fields(status)) : "schedule " + name + " " + outcome);
-        return ExitStatus.OK;
+        return context.print(common, fields(status), "schedule " + name + " " + outcome);
     }
 
     private static Map<String, Object> fields(ScheduleStatus status) {
@@ -236,7 +207,7 @@ final class ScheduleCommands extends HelpOption {
 
     private <T> T call(ServerOptions server, Function<Schedules, T> request) {
         if (server.isDatabase() || server.isHttp()) {
-            return server.query(context, admin -> request.apply(new TranslatedSchedules(admin)));
+            return server.administer(context, admin -> request.apply(new TranslatedSchedules(admin)));
         }
         try (TernMQ mq = server.api(context, Map.of())) {
             return request.apply(mq.admin().schedules());

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
         })
 final class SchemaCommand extends LeafCommand {
 
-    @SuppressWarnings("unused") // for --help and --verbose
     @Parameters(paramLabel = "postgresql|mysql", description = "database type")
     private String family = "";
 

@@ -16,25 +16,20 @@ import io.ternmq.cli.database.DatabaseQueueAccess;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.rest.RestQueue;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.ServerAddress;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +150,8 @@ public final class ServerOptions {
         requireServerFor("--qos, --retain or --client-id");
         String target = isHttp() || isMqtt()
                 ? connect()
-                : "mqtt://" + query(context, admin -> admin.mqtt().addresses()).get(0);
+                : "mqtt://"
+                        + administer(context, admin -> admin.mqtt().addresses()).get(0);
         URI address;
         try {
             address = URI.create(
@@ -184,13 +180,14 @@ public final class ServerOptions {
         return DatabaseUrl.isJdbc(connect());
     }
 
-    /**
-     * Rejects a command or option that needs a server if the queue is in a database.
-     *
-     * @param words the command or option, as quoted in the error message
-     * @throws UsageException if the queue is in a database
-     */
-    void requireServerFor(String words) {
+    /** Rejects an option that only a server supports, if it has a value and the queue is in a database. */
+    void requireServerFor(String option, @Nullable Object value) {
+        if (value != null) {
+            requireServerFor(option + " " + value);
+        }
+    }
+
+    private void requireServerFor(String words) {
         if (isDatabase()) {
             throw new UsageException("'" + words + "' is only for a server, and the queue is in a database");
         }
@@ -331,11 +328,6 @@ public final class ServerOptions {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    private CliConnection.Options connectionOptions(CommandContext context) {
-        return new CliConnection.Options(
-                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
-    }
-
     /**
      * Connects to a server or a database, depending on the address.
      *
@@ -365,37 +357,23 @@ public final class ServerOptions {
         }
     }
 
-    /** What a command does with the admin interface. Returns its exit status. */
-    public interface AdminWork {
-        int run(ServerAdmin admin) throws IOException;
+    /** What a command does with the admin interface. */
+    public interface AdminWork<T, E extends Exception> {
+        T run(ServerAdmin admin) throws E;
     }
 
     /** Connects to a server or a database, depending on the address, and runs the work. */
-    public int administer(CommandContext context, AdminWork work) throws IOException {
+    public <T, E extends Exception> T administer(CommandContext context, AdminWork<T, E> work) throws E {
         return administer(context, false, timeout(), work);
     }
 
-    /** Like {@link #administer}, for a request that has a result instead of output. */
-    public <T> T query(CommandContext context, Function<ServerAdmin, T> request) {
-        List<T> result = new ArrayList<>();
-        try {
-            int unused = administer(context, admin -> {
-                result.add(request.apply(admin));
-                return ExitStatus.OK;
-            });
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return result.get(0);
-    }
-
     /** Like {@link #administer}, but first creates the tables in a database that lacks them. */
-    int administerOrCreate(CommandContext context, AdminWork work) throws IOException {
+    <T, E extends Exception> T administerOrCreate(CommandContext context, AdminWork<T, E> work) throws E {
         return administer(context, true, timeout(), work);
     }
 
-    int administer(CommandContext context, boolean createTables, Duration callTimeout, AdminWork work)
-            throws IOException {
+    <T, E extends Exception> T administer(
+            CommandContext context, boolean createTables, Duration callTimeout, AdminWork<T, E> work) throws E {
         if (isDatabase()) {
             try (DatabaseQueueAccess database = database(context, createTables)) {
                 return work.run(EscapingAdmin.of(database.serverAdmin()));
@@ -410,16 +388,17 @@ public final class ServerOptions {
     }
 
     /** Runs the work, and fails if a shard did not respond. */
-    static int complete(ServerAdmin admin, AdminWork work) throws IOException {
-        int status = work.run(EscapingAdmin.of(admin));
+    static <T, E extends Exception> T complete(ServerAdmin admin, AdminWork<T, E> work) throws E {
+        T result = work.run(EscapingAdmin.of(admin));
         if (!admin.missingShards().isEmpty()) {
             throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
                     + " has no reachable leader; see 'tern cluster status'");
         }
-        return status;
+        return result;
     }
 
     CliConnection open(CommandContext context) {
-        return new CliConnection(connectionOptions(context));
+        return new CliConnection(new CliConnection.Options(
+                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls()));
     }
 }

@@ -2,11 +2,8 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
-import io.ternmq.client.json.JsonText;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,10 +35,13 @@ final class SettingCommands extends HelpOption {
             @Mixin CommonOptions common,
             @Option(names = "--live", description = "only those that can be changed without a restart")
                     boolean onlyLive) {
-        List<SettingView> all = server.query(context, admin -> admin.settings().list());
-        listing(all.stream().filter(setting -> setting.isLive() || !onlyLive).toList())
-                .print(common.json(), context.out());
-        return ExitStatus.OK;
+        List<SettingView> all =
+                server.administer(context, admin -> admin.settings().list());
+        return context.print(
+                common,
+                listing(all.stream()
+                        .filter(setting -> setting.isLive() || !onlyLive)
+                        .toList()));
     }
 
     @Command(
@@ -61,7 +61,7 @@ final class SettingCommands extends HelpOption {
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "KEY", description = "one of 'tern settings list --live'") String key,
             @Parameters(paramLabel = "VALUE", description = "as in a configuration file") String value) {
-        return print(server.query(context, admin -> admin.settings().set(key, value)), common);
+        return print(server.administer(context, admin -> admin.settings().set(key, value)), common);
     }
 
     @Command(
@@ -72,25 +72,18 @@ final class SettingCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "KEY", description = "the name of the setting") String key) {
-        return print(server.query(context, admin -> admin.settings().reset(key)), common);
+        return print(server.administer(context, admin -> admin.settings().reset(key)), common);
     }
 
     private int print(SettingView setting, CommonOptions common) {
-        context.out()
-                .println(
-                        common.json()
-                                ? JsonText.line(
-                                        listing(List.of(setting)).objects().get(0))
-                                : setting.key() + " = " + setting.value() + " (" + setting.source() + ")");
-        return ExitStatus.OK;
+        return context.print(
+                common,
+                listing(List.of(setting)).objects().get(0),
+                setting.key() + " = " + setting.value() + " (" + setting.source() + ")");
     }
 
     private static Listing listing(List<SettingView> settings) {
-        var listing = new Listing(
-                new Column("KEY", "key"),
-                new Column("VALUE", "value"),
-                new Column("SOURCE", "source"),
-                new Column("LIVE", "isLive"));
+        var listing = new Listing("key", "value", "source", "isLive").titled("isLive", "LIVE");
         settings.forEach(setting -> listing.row(setting.key(), setting.value(), setting.source(), setting.isLive()));
         return listing;
     }

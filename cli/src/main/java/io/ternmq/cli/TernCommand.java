@@ -1,11 +1,11 @@
 package io.ternmq.cli;
 
+import io.ternmq.cli.terminal.HelpOption;
 import picocli.CommandLine.Command;
 
 /** The root command, which only lists the subcommands. */
 @Command(
         name = "tern",
-        mixinStandardHelpOptions = false,
         description = "TernMQ: a lightweight message queue that RocketMQ clients use unchanged.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -29,12 +29,4 @@ import picocli.CommandLine.Command;
             "                        2026-01-31T12:00:00Z, seconds or milliseconds",
             "                        since 1970"
         })
-final class TernCommand {
-
-    @SuppressWarnings("unused") // read by picocli
-    @picocli.CommandLine.Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    private boolean help;
-}
+final class TernCommand extends HelpOption {}

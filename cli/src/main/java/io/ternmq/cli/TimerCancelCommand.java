@@ -1,9 +1,9 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class TimerCancelCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         return server.administer(context, this::cancel);
     }
@@ -45,7 +45,7 @@ final class TimerCancelCommand extends QueueCommand {
         List<String> delivered = new ArrayList<>();
         for (String id : ids) {
             String handle = Lookups.timer(admin, topic, id).handle();
-            (Lookups.attempt(() -> admin.timers().cancel(handle)) ? cancelled : delivered).add(id);
+            (AdminException.runIfFound(() -> admin.timers().cancel(handle)) ? cancelled : delivered).add(id);
         }
         if (common.json()) {
             Map<String, Object> fields = Map.of("topic", topic, "cancelled", cancelled, "delivered", delivered);

@@ -3,12 +3,9 @@ package io.ternmq.cli;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.TextTable;
-import java.io.IOException;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,7 +37,7 @@ final class TimerListCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         if (!topic.isEmpty()) {
             NameArguments.checkTopic(topic);
         }
@@ -59,9 +56,7 @@ final class TimerListCommand extends QueueCommand {
 
     private void print(List<TimerAdmin.TimedMessage> messages) {
         if (common.json()) {
-            var listing = new Listing(Stream.of("topic", "id", "dueMs", "recallHandle")
-                    .map(field -> new Column(field, field))
-                    .toArray(Column[]::new));
+            var listing = new Listing("topic", "id", "dueMs", "recallHandle");
             messages.forEach(one ->
                     listing.row(one.topic(), one.message().id(), one.deliverAt().toEpochMilli(), one.handle()));
             listing.print(true, context.out());

@@ -1,7 +1,8 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.cli.terminal.ExitStatus;
-import java.io.IOException;
+import io.ternmq.cli.terminal.Fields;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,19 +38,17 @@ final class TimerMoveCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         long dueMs = newTime.dueMs(context.clock().time());
         return server.administer(context, admin -> {
             String handle = Lookups.timer(admin, topic, id).handle();
-            if (!Lookups.attempt(() -> admin.timers().move(handle, Instant.ofEpochMilli(dueMs)))) {
+            if (!AdminException.runIfFound(() -> admin.timers().move(handle, Instant.ofEpochMilli(dueMs)))) {
                 context.err().println("tern timer move: " + id + " was delivered already");
                 return ExitStatus.FAILED;
             }
-            context.out()
-                    .println(RescheduleOptions.text(
-                            topic, id, dueMs, context.clock().time(), common.json()));
-            return ExitStatus.OK;
+            String due = TimeArgument.describe(dueMs, context.clock().time());
+            return printResult(Fields.of("topic", topic, "id", id, "dueMs", dueMs), id + " is due " + due);
         });
     }
 }

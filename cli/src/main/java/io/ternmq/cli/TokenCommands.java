@@ -3,12 +3,8 @@ package io.ternmq.cli;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.TokenView;
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
-import io.ternmq.client.json.JsonText;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -44,14 +40,8 @@ final class TokenCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only this user's tokens")
-                    String user)
-            throws IOException {
-        var listing = new Listing(
-                new Column("TOKEN", "token"),
-                new Column("USER", "user"),
-                new Column("LABEL", "label"),
-                new Column("CREATED", "created"),
-                new Column("EXPIRES", "expires"));
+                    String user) {
+        var listing = new Listing("token", "user", "label", "created", "expires");
         return server.administer(context, admin -> {
             for (TokenView token : admin.accounts().tokens(user.isEmpty() ? null : user)) {
                 listing.row(
@@ -61,8 +51,7 @@ final class TokenCommands extends HelpOption {
                         token.createdAt(),
                         Objects.toString(token.expiresAt(), "never"));
             }
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 
@@ -93,8 +82,7 @@ final class TokenCommands extends HelpOption {
                             paramLabel = "DURATION",
                             description = "lifetime of the token (default: unlimited)")
                     @Nullable
-                    String expires)
-            throws IOException {
+                    String expires) {
         Instant expiresAt = expires == null
                 ? null
                 : Instant.ofEpochMilli(context.clock().time())
@@ -102,13 +90,10 @@ final class TokenCommands extends HelpOption {
         return server.administer(context, admin -> {
             AccountAdmin.NewToken created = admin.accounts().createToken(user, label, expiresAt);
             String id = created.view().id();
-            context.out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(Map.of("secret", created.token(), "token", id))
-                                    : created.token() + "  (it is not shown again; 'tern token delete " + id
-                                            + "' revokes it)");
-            return ExitStatus.OK;
+            return context.print(
+                    common,
+                    Map.of("secret", created.token(), "token", id),
+                    created.token() + "  (it is not shown again; 'tern token delete " + id + "' revokes it)");
         });
     }
 
@@ -122,16 +107,10 @@ final class TokenCommands extends HelpOption {
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id)
-            throws IOException {
+            @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id) {
         return server.administer(context, admin -> {
             String deleted = admin.accounts().deleteToken(id).id();
-            context.out()
-                    .println(
-                            common.json()
-                                    ? JsonText.line(Map.of("token", deleted))
-                                    : "token " + deleted + " is deleted");
-            return ExitStatus.OK;
+            return context.print(common, Map.of("token", deleted), "token " + deleted + " is deleted");
         });
     }
 }

@@ -1,11 +1,9 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.client.json.JsonText;
-import java.io.IOException;
-import java.util.LinkedHashMap;
+import io.ternmq.cli.terminal.Fields;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -38,35 +36,28 @@ final class TopicCreateCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         TopicAdmin.Change change = options.change(server);
         return server.administerOrCreate(context, admin -> {
-            Optional<TopicView> known = Lookups.find(() -> admin.topics().get(topic));
+            Optional<TopicView> known =
+                    AdminException.ifFound(() -> admin.topics().get(topic));
             TopicView after = known.isPresent()
                     ? TopicOptions.update(admin, known.get(), change)
                     : admin.topics().put(topic, TopicOptions.forNewTopic(change, server));
             known.ifPresent(before -> context.err()
                     .println("topic " + topic + " already exists: "
                             + Changes.text(TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));
-            print(after, known.isEmpty());
-            return ExitStatus.OK;
+            return print(after, known.isEmpty());
         });
     }
 
-    private void print(TopicView view, boolean created) {
+    private int print(TopicView view, boolean created) {
         Optional<String> type = options.givenType();
-        if (common.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("topic", topic);
-            fields.put("queues", view.partitions());
-            type.ifPresent(one -> fields.put("type", one));
-            fields.put("created", created);
-            context.out().println(JsonText.line(fields));
-        } else {
-            context.out()
-                    .println("topic " + topic + " has " + view.partitions() + " queues"
-                            + type.map(one -> " for " + one + " messages").orElse(""));
-        }
+        Map<String, Object> fields = Fields.of("topic", topic, "queues", view.partitions());
+        type.ifPresent(one -> fields.put("type", one));
+        fields.put("created", created);
+        String purpose = type.map(one -> " for " + one + " messages").orElse("");
+        return printResult(fields, "topic " + topic + " has " + view.partitions() + " queues" + purpose);
     }
 }

@@ -1,8 +1,6 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.ExitStatus;
-import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,13 +27,13 @@ final class TopicDeleteCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         return server.administer(context, admin -> {
             TopicView deleted =
                     admin.topics().delete(Lookups.topic(admin, topic).name());
-            printResult(Map.of("topic", deleted.name(), "deleted", true), "topic " + deleted.name() + " is deleted");
-            return ExitStatus.OK;
+            return printResult(
+                    Map.of("topic", deleted.name(), "deleted", true), "topic " + deleted.name() + " is deleted");
         });
     }
 }

@@ -5,11 +5,9 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
-import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,17 +31,12 @@ final class TopicDescribeCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         return server.administer(context, admin -> {
             TopicView view = Lookups.topic(admin, topic);
             long waiting = Lookups.ifPermitted(() -> admin.timers().counts().getOrDefault(topic, 0L), 0L);
-            var queues = new Listing(
-                    new Column("BROKER", "broker"),
-                    new Column("QUEUE", "queue"),
-                    new Column("FIRST", "first"),
-                    new Column("END", "end"),
-                    new Column("MESSAGES", "messages"));
+            var queues = new Listing("broker", "queue", "first", "end", "messages");
             for (PartitionView queue : Page.all(page -> admin.topics().partitions(topic, page))) {
                 if (queue.readable() || queue.messages() > 0) {
                     queues.row(
@@ -64,10 +57,8 @@ final class TopicDescribeCommand extends QueueCommand {
     }
 
     private void printJson(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", topic);
-        fields.put("permission", TopicOptions.permission(view));
-        fields.put("waiting", waiting);
+        Map<String, Object> fields =
+                Fields.of("topic", topic, "permission", TopicOptions.permission(view), "waiting", waiting);
         fields.putAll(TopicOptions.fields(admin, view));
         // Removes the queue count, so that the list of queues, which has the same key, comes last in the JSON object.
         fields.remove("queues");

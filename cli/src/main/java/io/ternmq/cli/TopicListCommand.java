@@ -1,10 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +22,7 @@ final class TopicListCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         return server.administer(context, admin -> {
             Map<String, TopicView> topics = new TreeMap<>();
             Map<String, Integer> queueCounts = new HashMap<>();
@@ -35,14 +32,10 @@ final class TopicListCommand extends QueueCommand {
                     queueCounts.merge(topic.name(), topic.readable() ? topic.partitions() : 0, Integer::sum);
                 }
             }
-            var listing = new Listing(
-                    new Column("TOPIC", "topic"),
-                    new Column("QUEUES", "queues"),
-                    new Column("PERMISSION", "permission"));
+            var listing = new Listing("topic", "queues", "permission");
             topics.forEach((name, topic) ->
                     listing.row(name, queueCounts.getOrDefault(name, 0), TopicOptions.permission(topic)));
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 }

@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import java.util.LinkedHashMap;
@@ -83,15 +84,15 @@ final class TopicOptions {
         if (queueCount != null) {
             Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
         }
-        Optional<String> access = given(server, "--permission", permission).map(TopicOptions::checkedPermission);
+        server.requireServerFor("--permission", permission);
+        server.requireServerFor("--cleanup", cleanup);
+        String access = permission == null ? null : checkedPermission(permission);
         return new TopicAdmin.Change(
                 queueCount,
-                Optional.ofNullable(type).map(TopicOptions::checkedType).orElse(null),
-                given(server, "--cleanup", cleanup)
-                        .map(TopicOptions::isCompaction)
-                        .orElse(null),
-                access.map(text -> !text.equals(WRITE_ONLY)).orElse(null),
-                access.map(text -> !text.equals(READ_ONLY)).orElse(null),
+                type == null ? null : checkedType(type),
+                cleanup == null ? null : isCompaction(cleanup),
+                access == null ? null : !access.equals(WRITE_ONLY),
+                access == null ? null : !access.equals(READ_ONLY),
                 attributes());
     }
 
@@ -132,17 +133,7 @@ final class TopicOptions {
 
     /** Applies a change to an existing topic, unless no option was given. */
     static TopicView update(AdminAreas admin, TopicView before, TopicAdmin.Change change) {
-        return change.equals(new TopicAdmin.Change(null, null, null, null, null, null))
-                ? before
-                : admin.topics().update(before.name(), change);
-    }
-
-    /** Returns the value of an option that only a server supports. */
-    private static Optional<String> given(ServerOptions server, String option, @Nullable String value) {
-        if (value != null) {
-            server.requireServerFor(option + " " + value);
-        }
-        return Optional.ofNullable(value);
+        return change.equals(TopicAdmin.Change.NONE) ? before : admin.topics().update(before.name(), change);
     }
 
     private static String checkedType(String text) {
@@ -188,9 +179,7 @@ final class TopicOptions {
 
     /** Returns the settings keyed by their JSON names, which are also the option names. */
     static Map<String, Object> fields(ServerAdmin admin, TopicView topic) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("queues", topic.partitions());
-        fields.put("type", topic.type());
+        Map<String, Object> fields = Fields.of("queues", topic.partitions(), "type", topic.type());
         if (Lookups.hasSettings(admin)) {
             fields.put("permission", permission(topic));
             fields.put("cleanup", topic.compacted() ? "compaction" : "delete");

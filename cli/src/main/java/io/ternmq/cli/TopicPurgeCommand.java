@@ -1,12 +1,10 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.terminal.Fields;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,8 +20,8 @@ final class TopicPurgeCommand extends QueueCommand {
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
-    @Option(names = "--yes", description = "skip the confirmation")
-    private boolean yes;
+    @Mixin
+    private final PurgeConfirmation confirmation = new PurgeConfirmation();
 
     TopicPurgeCommand(CommandContext context) {
         super(context);
@@ -32,21 +30,16 @@ final class TopicPurgeCommand extends QueueCommand {
     @Override
     public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
-        if (!yes && !context.console().terminal()) {
-            throw new UsageException("purging the topic '" + topic + "' (expected: --yes)");
-        }
+        confirmation.requirePossible(context, "the topic '" + topic + "'");
         return server.administer(context, admin -> {
             long count = Lookups.topic(admin, topic).messages();
-            if (!yes && !DlqPurgeCommand.isConfirmed(context, count + " messages of topic " + topic)) {
-                context.err().println("nothing was purged");
+            if (!confirmation.isConfirmed(context, count + " messages of topic " + topic)) {
+
                 return ExitStatus.FAILED;
             }
             long purged = admin.topics().purge(topic);
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("topic", topic);
-            fields.put("purged", purged);
-            printResult(fields, "purged " + purged + " messages of topic " + topic);
-            return ExitStatus.OK;
+            return printResult(
+                    Fields.of("topic", topic, "purged", purged), "purged " + purged + " messages of topic " + topic);
         });
     }
 }

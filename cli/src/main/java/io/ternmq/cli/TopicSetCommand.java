@@ -2,9 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.cli.terminal.ExitStatus;
-import java.io.IOException;
-import java.util.LinkedHashMap;
+import io.ternmq.cli.terminal.Fields;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,21 +36,16 @@ final class TopicSetCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         NameArguments.checkTopic(topic);
         TopicAdmin.Change change = options.change(server);
         return server.administer(context, admin -> {
             TopicView before = Lookups.topic(admin, topic);
-            print(
-                    TopicOptions.fields(admin, before),
-                    TopicOptions.fields(admin, TopicOptions.update(admin, before, change)));
-            return ExitStatus.OK;
+            Map<String, Object> old = TopicOptions.fields(admin, before);
+            Map<String, Object> now = TopicOptions.fields(admin, TopicOptions.update(admin, before, change));
+            Map<String, Object> json = Fields.of("topic", topic);
+            json.putAll(now);
+            return printResult(json, "topic " + topic + ": " + Changes.text(old, now));
         });
-    }
-
-    private void print(Map<String, Object> before, Map<String, Object> after) {
-        Map<String, Object> fields = new LinkedHashMap<>(Map.of("topic", topic));
-        fields.putAll(after);
-        printResult(fields, "topic " + topic + ": " + Changes.text(before, after));
     }
 }

@@ -12,10 +12,8 @@ import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.TextFile;
-import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +22,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,14 +51,10 @@ final class UserCommands extends HelpOption {
                 "With --json it prints an array of objects: " + FIELDS
             },
             footer = {"", "Example:", "  tern user list"})
-    int list(@Mixin ServerOptions server, @Mixin CommonOptions common) throws IOException {
-        var listing = new Listing(
-                new Column("USER", "user"),
-                new Column("ROLE", "role"),
-                new Column("ENABLED", "enabled"),
-                new Column("PASSWORD", "hasPassword"),
-                new Column("SECRET", "hasSecret"),
-                new Column("GRANTS", "grants"));
+    int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
+        var listing = new Listing("user", "role", "enabled", "hasPassword", "hasSecret", "grants")
+                .titled("hasPassword", "PASSWORD")
+                .titled("hasSecret", "SECRET");
         return server.administer(context, admin -> {
             for (AccountView user : admin.accounts().list()) {
                 listing.row(
@@ -71,8 +65,7 @@ final class UserCommands extends HelpOption {
                         user.hasSecret(),
                         common.json() ? grants(user) : String.join(" ", grants(user)));
             }
-            listing.print(common.json(), context.out());
-            return ExitStatus.OK;
+            return context.print(common, listing);
         });
     }
 
@@ -108,14 +101,11 @@ final class UserCommands extends HelpOption {
                             description =
                                     "write the name and secret to this file, for --credentials, instead of printing the secret")
                     @Nullable
-                    Path save)
-            throws IOException {
-        Map<String, String> fields = options.fields(context.console());
-        boolean isGenerated = !fields.containsKey("secret") && !fields.containsKey("password");
-        if (isGenerated) {
-            fields.put("secret", randomSecret());
-        }
-        String secret = fields.get("secret");
+                    Path save) {
+        AccountChange given = options.change(context.console());
+        boolean isGenerated = given.secret() == null && given.password() == null;
+        String secret = isGenerated ? randomSecret() : given.secret();
+        var change = new AccountChange(given.role(), given.enabled(), given.password(), secret, null);
         if (save != null && secret == null) {
             throw new UsageException("--save: " + save + " (expected: only for a user with a secret)");
         }
@@ -123,12 +113,12 @@ final class UserCommands extends HelpOption {
             throw new UsageException("--save: " + save + " (expected: a file that does not exist yet)");
         }
         return server.administer(context, admin -> {
-            Map<String, Object> created = fields(admin.accounts().put(name, change(fields), AccountAdmin.Mode.CREATE));
+            Map<String, Object> created = fields(admin.accounts().put(name, change, AccountAdmin.Mode.CREATE));
             boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
             if (isGenerated && !isSaved && secret != null) {
                 created.put("secret", secret);
             }
-            print(common, created, "user " + name + " is created, role " + created.get("role"));
+            context.print(common, created, "user " + name + " is created, role " + created.get("role"));
             if (!common.json() && created.containsKey("secret")) {
                 context.out().println("secret  " + secret + "  (it is not shown again)");
             }
@@ -170,19 +160,15 @@ final class UserCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "user name") String name,
-            @Mixin UserOptions options)
-            throws IOException {
-        Map<String, String> fields = options.fields(context.console());
-        if (fields.isEmpty()) {
+            @Mixin UserOptions options) {
+        AccountChange change = options.change(context.console());
+        if (change.equals(new AccountChange(null, null, null, null, null))) {
             throw new UsageException(
                     "nothing to change (expected: --role, --enabled, --secret-file or --password-file)");
         }
         return server.administer(context, admin -> {
-            print(
-                    common,
-                    fields(admin.accounts().put(name, change(fields), AccountAdmin.Mode.CHANGE)),
-                    "user " + name + " is changed");
-            return ExitStatus.OK;
+            AccountView changed = admin.accounts().put(name, change, AccountAdmin.Mode.CHANGE);
+            return context.print(common, fields(changed), "user " + name + " is changed");
         });
     }
 
@@ -197,12 +183,10 @@ final class UserCommands extends HelpOption {
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "user name") String name)
-            throws IOException {
-        return server.administer(context, admin -> {
-            print(common, fields(admin.accounts().delete(name)), "user " + name + " is deleted");
-            return ExitStatus.OK;
-        });
+            @Parameters(paramLabel = "USER", description = "user name") String name) {
+        return server.administer(
+                context,
+                admin -> context.print(common, fields(admin.accounts().delete(name)), "user " + name + " is deleted"));
     }
 
     @Command(
@@ -221,31 +205,23 @@ final class UserCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "FILE", description = "RocketMQ's plain_acl.yml") Path file,
-            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial)
-            throws IOException {
+            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial) {
         PlainAcl found = PlainAcl.read(file);
         found.warnings().forEach(warning -> context.err().println("not imported: " + warning));
-        int status = isTrial
-                ? ExitStatus.OK
-                : server.administer(context, admin -> {
-                    found.users()
-                            .forEach(user ->
-                                    admin.accounts().put(user.name(), change(user.fields()), AccountAdmin.Mode.PUT));
-                    return ExitStatus.OK;
-                });
-        var listing =
-                new Listing(new Column("USER", "user"), new Column("ROLE", "role"), new Column("GRANTS", "grants"));
-        found.users()
-                .forEach(user -> listing.row(
-                        user.name(),
-                        user.fields().getOrDefault("role", ""),
-                        user.fields().getOrDefault("grants", "")));
-        listing.print(common.json(), context.out());
-        return status;
-    }
-
-    private void print(CommonOptions common, Map<String, Object> user, String text) {
-        context.out().println(common.json() ? JsonText.line(user) : text);
+        if (!isTrial) {
+            server.administer(context, admin -> {
+                found.users().forEach(user -> admin.accounts().put(user.name(), user.change(), AccountAdmin.Mode.PUT));
+                return ExitStatus.OK;
+            });
+        }
+        var listing = new Listing("user", "role", "grants");
+        for (PlainAcl.User user : found.users()) {
+            listing.row(
+                    user.name(),
+                    user.role().label(),
+                    user.grants().stream().map(Grant::toString).collect(Collectors.joining(" ")));
+        }
+        return context.print(common, listing);
     }
 
     static Map<String, Object> fields(AccountView user) {
@@ -261,23 +237,6 @@ final class UserCommands extends HelpOption {
 
     static List<String> grants(AccountView user) {
         return user.grants().stream().map(Grant::toString).toList();
-    }
-
-    private static AccountChange change(Map<String, String> fields) {
-        String role = fields.get("role");
-        String enabled = fields.get("enabled");
-        String grants = fields.get("grants");
-        return new AccountChange(
-                role == null ? null : Role.parse(role),
-                enabled == null ? null : Boolean.valueOf(enabled),
-                fields.get("password"),
-                fields.get("secret"),
-                grants == null
-                        ? null
-                        : Stream.of(grants.split(" ", -1))
-                                .filter(text -> !text.isEmpty())
-                                .map(Grant::parse)
-                                .toList());
     }
 
     /**
@@ -303,24 +262,18 @@ final class UserCommands extends HelpOption {
                 description = "file whose first line is the login password; - for standard input")
         private @Nullable String passwordFile;
 
-        Map<String, String> fields(Console console) {
-            Map<String, String> fields = new LinkedHashMap<>();
-            if (role != null) {
-                fields.put("role", role);
+        AccountChange change(Console console) {
+            if (enabled != null && !List.of("yes", "no").contains(enabled)) {
+                throw new UsageException("--enabled: '" + enabled + "' (expected: yes or no)");
             }
-            if (enabled != null) {
-                if (!List.of("yes", "no").contains(enabled)) {
-                    throw new UsageException("--enabled: '" + enabled + "' (expected: yes or no)");
-                }
-                fields.put("enabled", Boolean.toString(enabled.equals("yes")));
-            }
-            if (secretFile != null) {
-                fields.put("secret", firstLine("--secret-file", secretFile, console));
-            }
-            if (passwordFile != null) {
-                fields.put("password", firstLine("--password-file", passwordFile, console));
-            }
-            return fields;
+            String secret = secretFile == null ? null : firstLine("--secret-file", secretFile, console);
+            String password = passwordFile == null ? null : firstLine("--password-file", passwordFile, console);
+            return new AccountChange(
+                    role == null ? null : Role.parse(role),
+                    enabled == null ? null : enabled.equals("yes"),
+                    password,
+                    secret,
+                    null);
         }
 
         private static String firstLine(String option, String file, Console console) {

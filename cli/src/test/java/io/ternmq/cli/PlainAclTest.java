@@ -2,14 +2,16 @@ package io.ternmq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
 import io.ternmq.cli.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,19 +47,13 @@ class PlainAclTest {
     @Test
     void accountsBecomeUsersAdministratorsFirstWithSecretsAsTheyAreWritten() throws IOException {
         PlainAcl read = read(ACCOUNTS);
+        List<Grant> grants = Stream.of("topic:orders=send,receive", "topic:payments=send", "group:billing=receive")
+                .map(Grant::parse)
+                .toList();
         assertThat(read.users())
-                .extracting(PlainAcl.User::name, PlainAcl.User::fields)
                 .containsExactly(
-                        tuple("operations", Map.of("secret", "yes-1e5", "role", "admin", "grants", "")),
-                        tuple(
-                                "orders-service",
-                                Map.of(
-                                        "secret",
-                                        "00123456",
-                                        "role",
-                                        "application",
-                                        "grants",
-                                        "topic:orders=send,receive topic:payments=send group:billing=receive")));
+                        new PlainAcl.User("operations", Role.ADMIN, "yes-1e5", List.of()),
+                        new PlainAcl.User("orders-service", Role.APPLICATION, "00123456", grants));
         assertThat(read.warnings()).hasSize(1).first().asString().contains("globalWhiteRemoteAddresses");
         assertThat(read.users().toString()).doesNotContain("00123456");
     }

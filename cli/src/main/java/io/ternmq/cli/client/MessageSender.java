@@ -46,11 +46,6 @@ public final class MessageSender {
                 () -> Instant.ofEpochMilli(connection.options().clock().time()));
     }
 
-    /** Sends a message and waits until it is stored. */
-    public RawSendResult send(CliMessage message) {
-        return connection.await(send(prepare(message)));
-    }
-
     /** Assigns a queue and an id to a message, which stay the same on retries. */
     public WireMessage prepare(CliMessage message) {
         String own = message.properties().get(PropertyNames.UNIQUE_KEY);

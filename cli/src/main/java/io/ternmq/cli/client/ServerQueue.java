@@ -23,16 +23,16 @@ public final class ServerQueue implements QueueAccess {
         this.connection = connection;
     }
 
-    private record ServerSend(MessageSender sender, WireMessage draft) implements PreparedSend {
+    private record ServerSend(MessageSender sender, WireMessage message) implements PreparedSend {
 
         @Override
         public CompletableFuture<RawSendResult> send() {
-            return sender.send(draft);
+            return sender.send(message);
         }
 
         @Override
         public CompletableFuture<RawSendResult> sendUnlessStored() {
-            return sender.sendUnlessStored(draft);
+            return sender.sendUnlessStored(message);
         }
     }
 
@@ -43,7 +43,7 @@ public final class ServerQueue implements QueueAccess {
 
     @Override
     public List<String> topics() {
-        return connection.await(connection.admin().topics());
+        return connection.topics();
     }
 
     @Override

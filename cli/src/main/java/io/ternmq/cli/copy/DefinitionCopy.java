@@ -114,7 +114,7 @@ final class DefinitionCopy {
             if (rejected.kind() != AdminException.Kind.INVALID) {
                 throw rejected;
             }
-            put(group, new GroupAdmin.Change(null, null, null, null, null, null));
+            put(group, GroupAdmin.Change.NONE);
             List<GroupAdmin.Change> changes = new ArrayList<>(List.of(
                     new GroupAdmin.Change(all.consumeEnabled(), null, null, null, null, null),
                     new GroupAdmin.Change(null, all.broadcastEnabled(), null, null, null, null),

@@ -187,15 +187,8 @@ final class DelayedCopy {
     }
 
     private boolean cancel(String handle) {
-        try {
-            sides.to().engine().serverAdmin().timers().cancel(handle);
-            return true;
-        } catch (AdminException rejected) {
-            if (rejected.kind() != AdminException.Kind.NOT_FOUND) {
-                throw rejected;
-            }
-            return false;
-        }
+        return AdminException.runIfFound(
+                () -> sides.to().engine().serverAdmin().timers().cancel(handle));
     }
 
     List<CopyCount> compare() {

@@ -37,7 +37,6 @@ public final class QueueCopy {
     private static final long OFFSETS_LAG_NS = 1_500_000_000;
 
     private static final long PATIENCE_NS = 250_000_000;
-    private static final TopicAdmin.Change NO_SETTINGS = new TopicAdmin.Change(null, null, null, null, null, null);
 
     private final TopicCopy.Sides sides;
     private final Set<String> selected;
@@ -110,7 +109,7 @@ public final class QueueCopy {
         Map<String, TopicView> existing =
                 sides.to().topics().stream().collect(Collectors.toMap(TopicView::name, topic -> topic));
         for (String name : added) {
-            TopicAdmin.Change settings = sourceTopics.getOrDefault(name, NO_SETTINGS);
+            TopicAdmin.Change settings = settingsOf(name);
             List<Partition> sources = GroupTopics.isRetries(name) ? List.of() : sourcePartitions(name);
             PartitionLayout layout = definitions.layOut(name, settings, sources, existing.containsKey(name));
             var topic = new TopicCopy(
@@ -127,13 +126,15 @@ public final class QueueCopy {
 
     private List<Partition> sourcePartitions(String topic) {
         List<Partition> partitions = sides.source().partitions(topic);
-        if (partitions.isEmpty()
-                || Boolean.FALSE.equals(
-                        sourceTopics.getOrDefault(topic, NO_SETTINGS).readable())) {
+        if (partitions.isEmpty() || Boolean.FALSE.equals(settingsOf(topic).readable())) {
             throw new InvalidRequestException(
                     "topic '" + NameEscaping.unescape(topic) + "' in the source: not readable (expected: readable)");
         }
         return partitions;
+    }
+
+    private TopicAdmin.Change settingsOf(String topic) {
+        return sourceTopics.getOrDefault(topic, TopicAdmin.Change.NONE);
     }
 
     private void readTarget() {
@@ -191,10 +192,10 @@ public final class QueueCopy {
         List<CopyCount> counts = compare(groups, committed, isSettled);
         topics.keySet().stream()
                 .filter(name -> !GroupTopics.contains(name))
-                .forEach(name -> definitions.set(name, sourceTopics.getOrDefault(name, NO_SETTINGS)));
+                .forEach(name -> definitions.set(name, settingsOf(name)));
         topics.keySet().stream()
                 .filter(GroupTopics::isDeadLetters)
-                .forEach(name -> definitions.setRetention(name, sourceTopics.getOrDefault(name, NO_SETTINGS)));
+                .forEach(name -> definitions.setRetention(name, settingsOf(name)));
         List<ScheduleAdmin.Schedule> schedules = sides.source().schedules().stream()
                 .filter(schedule -> selected.isEmpty() || selected.contains(schedule.topic()))
                 .toList();

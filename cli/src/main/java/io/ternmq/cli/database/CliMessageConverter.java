@@ -39,13 +39,8 @@ final class CliMessageConverter {
     }
 
     static Message toMessage(CliMessage outgoing) {
-        return withProperties(Message.to(outgoing.topic()).body(outgoing.body()), outgoing.properties());
-    }
-
-    /** @param properties the properties to add, keyed by the names that RocketMQ's wire protocol uses */
-    static Message withProperties(Message original, Map<String, String> properties) {
-        Message message = original;
-        for (Map.Entry<String, String> each : properties.entrySet()) {
+        Message message = Message.to(outgoing.topic()).body(outgoing.body());
+        for (Map.Entry<String, String> each : outgoing.properties().entrySet()) {
             String value = each.getValue();
             message = switch (each.getKey()) {
                 case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));

@@ -17,6 +17,7 @@ import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
@@ -103,15 +104,14 @@ public final class DatabaseQueueAccess implements QueueAccess {
 
     @Override
     public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
-        ReadResponse response = stored(queue, offset, countMax);
+        ReadResponse response = await(stored(queue, offset, countMax));
         return new PullClient.Found<>(
                 response.messages().stream().map(CliMessageConverter::toDetails).toList(), response.nextOffset());
     }
 
-    /** Reads up to {@code countMax} messages in their stored form. */
-    private ReadResponse stored(Partition queue, long offset, int countMax) {
-        return await(engine().read(new ReadRequest(
-                ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
+    private CompletableFuture<ReadResponse> stored(Partition queue, long offset, int countMax) {
+        return engine().read(
+                        new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO));
     }
 
     /** There is no key index, so the topic is scanned from the beginning. */
@@ -131,7 +131,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
             OffsetRange range = range(queue);
             long offset = range.begin();
             while (offset < range.end() && found.size() < countMax) {
-                ReadResponse response = stored(queue, offset, SCAN_COUNT);
+                ReadResponse response = await(stored(queue, offset, SCAN_COUNT));
                 response.messages().stream()
                         .filter(wanted)
                         .limit(countMax - found.size())
@@ -155,7 +155,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
             Message message = CliMessageConverter.toMessage(outgoing);
             return new DatabaseSend(
                     selector.select(message, writable),
-                    new io.ternmq.engine.OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body()));
+                    new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body()));
         };
     }
 
@@ -165,9 +165,9 @@ public final class DatabaseQueueAccess implements QueueAccess {
      */
     private final class DatabaseSend implements PreparedSend {
         private final Partition partition;
-        private final io.ternmq.engine.OutgoingMessage message;
+        private final OutgoingMessage message;
 
-        DatabaseSend(Partition partition, io.ternmq.engine.OutgoingMessage message) {
+        DatabaseSend(Partition partition, OutgoingMessage message) {
             this.partition = partition;
             this.message = message;
         }
@@ -186,13 +186,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
         }
 
         private CompletableFuture<Optional<RawSendResult>> found(long from) {
-            return engine().read(new ReadRequest(
-                            ReadRequest.TOOLS_GROUP,
-                            partition,
-                            Math.max(0, from),
-                            Filter.all(),
-                            SCAN_COUNT,
-                            Duration.ZERO))
+            return stored(partition, Math.max(0, from), SCAN_COUNT)
                     .thenApply(response -> response.messages().stream()
                             .filter(each -> each.id().equals(message.id()))
                             .map(each -> new RawSendResult(

@@ -60,15 +60,15 @@ final class RestMember implements QueueAccess.Member {
         ServerAdmin admin = connection.admin();
         String group = subscription.group();
         if (subscription.startAt() == StartAt.EARLIEST
-                || RestQueue.ifFound(() -> admin.topics().get(subscription.topic()))
+                || AdminException.ifFound(() -> admin.topics().get(subscription.topic()))
                         .isEmpty()) {
             return;
         }
         var end = new OffsetAdmin.Target(subscription.topic(), null, OffsetAdmin.Edge.LATEST, null, null);
         Optional<OffsetAdmin.Reset> preview =
-                RestQueue.ifFound(() -> admin.offsets().preview(group, end));
+                AdminException.ifFound(() -> admin.offsets().preview(group, end));
         if (preview.isEmpty()) {
-            GroupView unused = admin.groups().put(group, new GroupAdmin.Change(null, null, null, null, null, null));
+            GroupView unused = admin.groups().put(group, GroupAdmin.Change.NONE);
         }
         if (preview.stream().flatMap(reset -> reset.partitions().stream()).allMatch(each -> each.from() == null)) {
             OffsetAdmin.Reset unused = admin.offsets().reset(group, end);
@@ -79,17 +79,8 @@ final class RestMember implements QueueAccess.Member {
     public @Nullable MessageDetails next(Duration timeout) {
         acknowledge();
         try {
-            List<JsonObject> items = connection
-                    .post(
-                            "/groups/" + RestConnection.encode(subscription.group()) + "/take?encoding=base64&lease="
-                                    + LEASE
-                                    + "&wait=" + Math.min(timeout.toMillis(), WAIT_MAX.toMillis()) + "ms"
-                                    + "&topic=" + RestConnection.encode(subscription.topic())
-                                    + "&tag="
-                                    + RestConnection.encode(
-                                            subscription.filter().expression()),
-                            Map.of())
-                    .objects("items");
+            List<JsonObject> items =
+                    connection.post(takePath(timeout), Map.of()).objects("items");
             outageReporter.onSuccess();
             if (items.isEmpty()) {
                 return null;
@@ -106,6 +97,16 @@ final class RestMember implements QueueAccess.Member {
         }
         LockSupport.parkNanos(WAIT_MAX.toNanos());
         return null;
+    }
+
+    private String takePath(Duration timeout) {
+        return "/groups/%s/take?encoding=base64&lease=%s&wait=%sms&topic=%s&tag=%s"
+                .formatted(
+                        RestConnection.encode(subscription.group()),
+                        LEASE,
+                        Math.min(timeout.toMillis(), WAIT_MAX.toMillis()),
+                        RestConnection.encode(subscription.topic()),
+                        RestConnection.encode(subscription.filter().expression()));
     }
 
     private static MessageDetails details(JsonObject message) {

@@ -66,7 +66,9 @@ public final class RestQueue implements QueueAccess {
 
     @Override
     public List<Partition> find(String topic) {
-        return ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page))).orElse(List.of()).stream()
+        return AdminException.ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page)))
+                .orElse(List.of())
+                .stream()
                 .map(view -> new Partition(topic, broker(view.broker()), view.partition()))
                 .toList();
     }
@@ -118,18 +120,7 @@ public final class RestQueue implements QueueAccess {
 
     @Override
     public Optional<MessageDetails> byId(String topic, String id) {
-        return ifFound(() -> admin.messages().get(topic, id)).map(MessageDetails::of);
-    }
-
-    static <T> Optional<T> ifFound(Supplier<T> lookup) {
-        try {
-            return Optional.of(lookup.get());
-        } catch (AdminException rejection) {
-            if (rejection.kind() != AdminException.Kind.NOT_FOUND) {
-                throw rejection;
-            }
-            return Optional.empty();
-        }
+        return AdminException.ifFound(() -> admin.messages().get(topic, id)).map(MessageDetails::of);
     }
 
     @Override
@@ -155,7 +146,7 @@ public final class RestQueue implements QueueAccess {
 
         @Override
         public CompletableFuture<RawSendResult> sendUnlessStored() {
-            return attempt(() -> ifFound(() -> admin.messages().get(message.topic(), id))
+            return attempt(() -> AdminException.ifFound(() -> admin.messages().get(message.topic(), id))
                     .map(stored -> result(stored.broker(), stored.partition(), stored.offset(), Optional.empty()))
                     .orElseGet(this::post));
         }
@@ -166,10 +157,9 @@ public final class RestQueue implements QueueAccess {
             } catch (TernMQException failure) {
                 return CompletableFuture.failedFuture(failure);
             } catch (AdminException rejection) {
-                boolean isTransient = rejection.kind() == AdminException.Kind.UNAVAILABLE
-                        || rejection.kind() == AdminException.Kind.BUSY;
+
                 return CompletableFuture.failedFuture(
-                        isTransient ? new UnavailableException(rejection.detail()) : rejection);
+                        rejection.isTransient() ? new UnavailableException(rejection.detail()) : rejection);
             }
         }
 

@@ -5,36 +5,47 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Rows of output, printed as a table or as a JSON array of objects. */
 public final class Listing {
 
-    private final List<Column> columns;
-    private final List<Object[]> rows = new ArrayList<>();
+    private final List<String> fields;
+    private final Map<String, String> titles = new LinkedHashMap<>();
+    private final List<Map<String, Object>> rows = new ArrayList<>();
 
-    /**
-     * @param title the column heading in the table
-     * @param field the field name in JSON
-     */
-    public record Column(String title, String field) {}
+    /** @param fields the JSON names of the columns; the heading of {@code logBytes} is {@code LOG BYTES} */
+    public Listing(String... fields) {
+        this.fields = List.of(fields);
+        for (String field : fields) {
+            titles.put(field, field.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT));
+        }
+    }
 
-    public Listing(Column... columns) {
-        this.columns = List.of(columns);
+    public Listing titled(String field, String title) {
+        titles.replace(field, title);
+        return this;
+    }
+
+    /** Leaves a column out. Call before adding rows, which still have a cell for it. */
+    public void omit(String field) {
+        titles.remove(field);
     }
 
     /** Adds a row, with its cells in column order. */
     public void row(Object... cells) {
-        rows.add(cells);
+        Map<String, Object> row = new LinkedHashMap<>();
+        titles.keySet().forEach(field -> row.put(field, cells[fields.indexOf(field)]));
+        rows.add(row);
     }
 
     public int size() {
         return rows.size();
     }
 
-    /** Returns the rows as JSON objects. */
     public List<Map<String, Object>> objects() {
-        return rows.stream().map(this::fields).toList();
+        return rows;
     }
 
     public void print(boolean json, PrintWriter out) {
@@ -42,16 +53,8 @@ public final class Listing {
             out.println(JsonText.line(objects()));
             return;
         }
-        var table = new TextTable(columns.stream().map(Column::title).toArray(String[]::new));
-        rows.forEach(table::row);
+        var table = new TextTable(titles.values().toArray(String[]::new));
+        rows.forEach(row -> table.row(row.values().toArray()));
         table.print(out);
-    }
-
-    private Map<String, Object> fields(Object[] row) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < row.length; i++) {
-            fields.put(columns.get(i).field(), row[i]);
-        }
-        return fields;
     }
 }

@@ -8,6 +8,7 @@ import io.ternmq.cli.Amounts;
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.StopSignal;
@@ -116,7 +117,7 @@ final class BackupCommand extends QueueCommand {
         BackupSummary backup = result.backup();
         PrintWriter out = context.out();
         if (common.json()) {
-            out.println(JsonText.line(BackupText.fields(backup)));
+            out.println(JsonText.line(Fields.ofRecord(backup)));
         } else {
             out.println("Backup " + backup.id() + " is in " + backup.destination()
                     + (destination == null ? ", written by the server" : "") + ": " + BackupText.size(backup.bytes())

@@ -31,7 +31,7 @@ final class BackupListCommand extends QueueCommand {
     public Integer call() throws IOException {
         List<Checked> backups = source != null
                 ? new BackupCatalog(BackupText.store(source, context)).list()
-                : server.query(context, admin -> admin.backups().list()).stream()
+                : server.administer(context, admin -> admin.backups().list()).stream()
                         .map(backup -> new Checked(backup.id(), backup, List.of()))
                         .toList();
         return BackupText.print(backups, common.json(), context);

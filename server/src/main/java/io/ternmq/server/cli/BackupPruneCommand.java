@@ -2,7 +2,6 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.node.backup.BackupCatalog;
 import io.ternmq.node.backup.BackupSettings;
@@ -38,7 +37,6 @@ final class BackupPruneCommand extends LeafCommand {
         Ranges.check("--keep", keep, 1, BackupSettings.KEEP_MAX);
         List<String> deleted = new BackupCatalog(BackupText.store(destination, context)).prune(keep);
         String text = "Deleted " + (deleted.isEmpty() ? "no backup" : String.join(", ", deleted));
-        printResult(Map.of("deleted", deleted), text);
-        return ExitStatus.OK;
+        return printResult(Map.of("deleted", deleted), text);
     }
 }

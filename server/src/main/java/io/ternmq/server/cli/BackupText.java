@@ -3,13 +3,13 @@ package io.ternmq.server.cli;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.TextTable;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.node.backup.BackupCatalog.Checked;
 import io.ternmq.node.backup.BackupStore;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,28 +40,13 @@ final class BackupText {
                         Locale.ROOT, "%.1f %s", (double) bytes / (double) (1L << (10 * unit)), UNITS.get(unit - 1));
     }
 
-    static Map<String, Object> fields(BackupSummary backup) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", backup.id());
-        fields.put("destination", backup.destination());
-        fields.put("time", backup.time().toString());
-        fields.put("earliest", backup.earliest().toString());
-        fields.put("shards", backup.shards());
-        fields.put("bytes", backup.bytes());
-        fields.put("copiedBytes", backup.copiedBytes());
-        fields.put("corrupt", backup.corrupt());
-        fields.put("needsKey", backup.needsKey());
-        return fields;
-    }
-
     /** Prints the backups with their problems, and returns the exit status. */
     static int print(List<Checked> backups, boolean json, CommandContext context) {
         var table = new TextTable("ID", "RESTORES FROM", "TO", "SHARDS", "SIZE", "COPIED", "");
         List<Map<String, Object>> objects = new ArrayList<>();
         for (Checked checked : backups) {
             BackupSummary backup = checked.summary();
-            Map<String, Object> fields =
-                    backup == null ? new LinkedHashMap<>(Map.of("id", checked.id())) : fields(backup);
+            Map<String, Object> fields = backup == null ? Fields.of("id", checked.id()) : Fields.ofRecord(backup);
             fields.put("problems", checked.problems());
             objects.add(fields);
             if (backup == null) {

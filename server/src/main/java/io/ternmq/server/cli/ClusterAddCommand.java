@@ -2,7 +2,6 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
@@ -48,8 +47,8 @@ final class ClusterAddCommand extends LeafCommand {
                 TimeUnit.SECONDS.sleep(1); // there is no notification when the node is up, so poll
             }
         }
-        printResult(Map.of("node", nodeAddress.toString(), "added", true), nodeAddress + " belongs to the cluster");
-        return ExitStatus.OK;
+        return printResult(
+                Map.of("node", nodeAddress.toString(), "added", true), nodeAddress + " belongs to the cluster");
     }
 
     private boolean hasJoined(NodeAddress nodeAddress, ShardsControl cluster) throws IOException {

@@ -2,7 +2,6 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
@@ -37,8 +36,7 @@ final class ClusterRemoveCommand extends LeafCommand {
         try (ShardsControl cluster = node.connect()) {
             cluster.remove(nodeAddress);
         }
-        printResult(
+        return printResult(
                 Map.of("node", nodeAddress.toString(), "removed", true), nodeAddress + " was removed from the cluster");
-        return ExitStatus.OK;
     }
 }

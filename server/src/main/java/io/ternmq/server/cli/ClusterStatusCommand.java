@@ -4,7 +4,6 @@ import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
-import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cluster.control.ClusterControl;
 import io.ternmq.cluster.control.NodeView;
 import io.ternmq.cluster.control.ShardsControl;
@@ -30,13 +29,6 @@ import picocli.CommandLine.Mixin;
             "  tern cluster status --node 127.0.0.1:10911"
         })
 final class ClusterStatusCommand extends LeafCommand {
-    private static final List<Column> COLUMNS = List.of(
-            new Column("NODE", "address"),
-            new Column("ROLE", "role"),
-            new Column("TERM", "term"),
-            new Column("BATCH", "batch"),
-            new Column("BEHIND", "behind"),
-            new Column("LOG BYTES", "logBytes"));
 
     @Mixin
     private final NodeOptions node;
@@ -51,19 +43,23 @@ final class ClusterStatusCommand extends LeafCommand {
         try (ShardsControl cluster = node.connect()) {
             List<ClusterControl> shards = cluster.shards();
             boolean isSingleShard = shards.size() == 1;
-            List<Column> columns = new ArrayList<>(COLUMNS);
-            if (!isSingleShard) {
-                columns.add(0, new Column("SHARD", "shard"));
+            var listing = new Listing("shard", "address", "role", "term", "batch", "behind", "logBytes")
+                    .titled("address", "NODE");
+            if (isSingleShard) {
+                listing.omit("shard");
             }
-            var listing = new Listing(columns.toArray(Column[]::new));
             List<String> problems = new ArrayList<>();
             for (int number = 0; number < shards.size(); number++) {
                 List<NodeView> nodes = shards.get(number).nodes();
                 for (NodeView view : nodes) {
                     listing.row(
-                            isSingleShard
-                                    ? cells(view).toArray()
-                                    : cells(number, view).toArray());
+                            number,
+                            view.address(),
+                            view.role(),
+                            view.term(),
+                            view.batch(),
+                            view.behind(),
+                            view.logBytes());
                 }
                 if (nodes.stream().noneMatch(view -> view.role().equals("leader"))) {
                     problems.add(isSingleShard ? "there is no leader" : "shard " + number + " has no leader");
@@ -73,16 +69,5 @@ final class ClusterStatusCommand extends LeafCommand {
             problems.forEach(problem -> context.err().println("tern cluster status: " + problem));
             return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
         }
-    }
-
-    private static List<Object> cells(int shard, NodeView view) {
-        List<Object> cells = new ArrayList<>(cells(view));
-        cells.add(0, shard);
-        return cells;
-    }
-
-    private static List<Object> cells(NodeView view) {
-        return List.of(
-                view.address().toString(), view.role(), view.term(), view.batch(), view.behind(), view.logBytes());
     }
 }

@@ -2,7 +2,6 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
@@ -38,7 +37,6 @@ final class ClusterTransferCommand extends LeafCommand {
         try (ShardsControl cluster = node.connect()) {
             cluster.transfer(target);
         }
-        printResult(Map.of("leader", target.toString()), target + " leads");
-        return ExitStatus.OK;
+        return printResult(Map.of("leader", target.toString()), target + " leads");
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.LogDump;
 import io.ternmq.protocol.message.MessageRecord;
@@ -7,7 +8,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.record.ControlRecord;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
@@ -41,7 +41,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
 
     @Override
     public boolean entry(LogDump.Entry entry) {
-        Map<String, Object> fields = begin("entry", entry.position());
+        Map<String, Object> fields = Fields.of("type", "entry", "position", entry.position());
         fields.put("bytes", entry.bytes());
         fields.put("index", entry.entryIndex());
         fields.put("term", entry.term());
@@ -87,26 +87,19 @@ final class LogDumpPrinter implements LogDump.Visitor {
     @Override
     public boolean corrupt(long position, long bytes, String reason) {
         recordCorruption(position);
-        Map<String, Object> fields = begin("damage", position);
+        Map<String, Object> fields = Fields.of("type", "damage", "position", position);
         fields.put("bytes", bytes);
         fields.put("reason", reason);
         return print("", fields);
     }
 
     private Map<String, Object> beginRow(String type, LogDump.Row row, int length) {
-        Map<String, Object> fields = begin(type, row.position());
+        Map<String, Object> fields = Fields.of("type", type, "position", row.position());
         fields.put("bytes", length);
         if (!row.valid()) {
             recordCorruption(row.position());
             fields.put("checksum", "wrong");
         }
-        return fields;
-    }
-
-    private static Map<String, Object> begin(String type, long position) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", type);
-        fields.put("position", position);
         return fields;
     }
 

@@ -2,7 +2,6 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.server.Version;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -19,7 +18,6 @@ final class VersionCommand extends LeafCommand {
         String version = Version.current();
         String java = Runtime.version().toString();
         String text = "TernMQ " + version + " (Java " + java + ")";
-        printResult(Map.of("version", version, "java", java), text);
-        return ExitStatus.OK;
+        return printResult(Map.of("version", version, "java", java), text);
     }
 }

@@ -22,8 +22,7 @@ public final class HttpAuthenticator {
     private final Authenticator authentication;
 
     /** @param serverToken the server token; null if only local clients can connect */
-    public HttpAuthenticator(
-            @Nullable ServerToken serverToken, SessionCookies cookies, Authenticator authentication) {
+    public HttpAuthenticator(@Nullable ServerToken serverToken, SessionCookies cookies, Authenticator authentication) {
         this.serverToken = serverToken;
         this.cookies = cookies;
         this.authentication = authentication;

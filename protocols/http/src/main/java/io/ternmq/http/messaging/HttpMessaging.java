@@ -1,7 +1,6 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.admin.MessageView;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.node.Caller;
 import io.ternmq.node.messaging.PollingMember;

@@ -2,7 +2,6 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
-import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.OptionalInt;

@@ -160,7 +160,8 @@ class GroupMemberTest {
     private void send(int count) {
         var sender = new MessageSender(connection, "T");
         for (int i = 0; i < count; i++) {
-            sender.send(new CliMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)));
+            connection.await(sender.send(
+                    sender.prepare(new CliMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)))));
         }
     }
 }

@@ -1,0 +1,37 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
+
+/** The option {@code --yes}, and the prompt that it replaces. */
+final class PurgeConfirmation {
+
+    @Option(names = "--yes", description = "skip the confirmation")
+    private boolean yes;
+
+    /** @throws UsageException if there is neither the option nor a terminal for the prompt */
+    void requirePossible(CommandContext context, String subject) {
+        if (!yes && !context.console().terminal()) {
+            throw new UsageException("purging " + subject + " (expected: --yes)");
+        }
+    }
+
+    boolean isConfirmed(CommandContext context, String what) throws IOException {
+        if (yes) {
+            return true;
+        }
+        context.err().print("Delete " + what + " permanently? Type 'yes': ");
+        context.err().flush();
+        var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
+        String answer = reader.readLine();
+        boolean isConfirmed = answer != null && answer.strip().equals("yes");
+        if (!isConfirmed) {
+            context.err().println("nothing was purged");
+        }
+        return isConfirmed;
+    }
+}
