@@ -17,7 +17,6 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -71,19 +70,13 @@ public enum PeerRpc {
      * Configures the gRPC server that is built with these parameters.
      *
      * @param responses map a request to its response; an empty response means none
-     * @param interceptor sees all calls, including Ratis' own
      * @param others further services
      */
     public static void register(
-            Map<PeerRpc, UnaryOperator<String>> responses,
-            ServerInterceptor interceptor,
-            Parameters parameters,
-            ServerServiceDefinition... others) {
+            Map<PeerRpc, UnaryOperator<String>> responses, Parameters parameters, ServerServiceDefinition... others) {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             responses.forEach((rpc, response) -> server.addService(rpc.serviceDefinition(response)));
-            return server.executor(PeerThreads.POOL)
-                    .addServices(List.of(others))
-                    .intercept(interceptor);
+            return server.executor(PeerThreads.POOL).addServices(List.of(others));
         });
     }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeoutTimer;
@@ -57,6 +59,11 @@ public final class RatisThreads {
         var first = new InlineFuture<Void>();
         first.complete(null);
         write(read(member, "appendLogTermIndices", Object.class), "future", new AtomicReference<>(first));
+    }
+
+    /** Replaces the writer of the term and vote. Call while the member initializes its state machine. */
+    public static void replaceMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
+        write(read(storage, "metaFile", Object.class), "ref", new AtomicReference<>(file));
     }
 
     /** Call once the member has started. Its server accepts no further Raft group. */

@@ -5,10 +5,13 @@ import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.cluster.storage.VoteFile;
+import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -39,7 +42,7 @@ public final class LogStateMachine extends BaseStateMachine {
     public interface Events {
         void leaderChanged(RaftPeerId leader);
 
-        /** The Raft log cannot be written. */
+        /** The Raft log, or the term and vote, cannot be written. */
         void failed(Throwable cause);
 
         /**
@@ -82,7 +85,15 @@ public final class LogStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         member = server.getDivision(groupId);
         RatisThreads.beforeStart(member);
+        useVoteFile(storage, events::failed);
         getLifeCycle().startAndTransition(this::startAfterSnapshot);
+    }
+
+    static void useVoteFile(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
+        var directory =
+                DiskDirectory.open(storage.getStorageDir().getCurrentDir().toPath());
+        RatisThreads.replaceMetadataFile(
+                storage, new VoteFile(directory, storage.getMetadataFile().getMetadata(), onFailure));
     }
 
     private void startAfterSnapshot() {

@@ -115,7 +115,10 @@ public final class RatisNode {
     public boolean isRunning() {
         try {
             LifeCycle.State state = division().getInfo().getLifeCycleState();
-            return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
+            // A member whose start failed stays in STARTING; only its server shows the failure.
+            return !state.isClosingOrClosed()
+                    && state != LifeCycle.State.EXCEPTION
+                    && required().getLifeCycleState() != LifeCycle.State.EXCEPTION;
         } catch (IOException | IllegalStateException e) {
             return false;
         }

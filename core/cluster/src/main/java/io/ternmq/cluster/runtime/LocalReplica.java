@@ -12,10 +12,8 @@ import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardHost;
 import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
-import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.CommitLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,14 +58,6 @@ public record LocalReplica(
         CommitLog log = replica.log();
         if (log != null) {
             RescuedNodes.requireNoneAmong(settings, membership.get().group(), log.logId());
-        }
-    }
-
-    void fsyncVote() {
-        try {
-            new RaftStorageFiles(settings.directory()).fsyncMetadata();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

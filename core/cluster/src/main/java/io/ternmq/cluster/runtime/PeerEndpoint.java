@@ -13,7 +13,6 @@ import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.PeerService;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.raft.LogStateMachine;
-import io.ternmq.cluster.raft.VoteFsync;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardReads;
 import io.ternmq.cluster.role.NodeState;
@@ -90,11 +89,7 @@ public final class PeerEndpoint {
         if (!settings.bootstrapNodes().isEmpty()) {
             responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
-        PeerRpc.register(
-                responses,
-                new VoteFsync(local::fsyncVote),
-                parameters,
-                PeerStreams.service(local.host()::acceptStream));
+        PeerRpc.register(responses, parameters, PeerStreams.service(local.host()::acceptStream));
 
         server.setParameters(parameters);
         return server.setServerId(id)

@@ -115,7 +115,6 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     @Override
     public boolean declinesLeadership() {
-        local.fsyncVote(); // Persists this node's vote for itself before anything is written in this term.
         boolean isSkewed = isClockSkewed.getAsBoolean();
         if (isSkewed) {
             transfer.beforeServing();

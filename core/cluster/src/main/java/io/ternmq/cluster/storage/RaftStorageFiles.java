@@ -17,12 +17,10 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offline access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running, unless a
- * method says otherwise.
+ * Offline access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running.
  */
 public final class RaftStorageFiles {
     public static final String DIRECTORY = "raft";
-    private static final String METADATA = "raft-meta";
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("64MB");
 
     private final Path directory;
@@ -60,9 +58,14 @@ public final class RaftStorageFiles {
         }
     }
 
-    /** @return a description of the first corrupt segment; null when at most the tail is torn */
+    /** @return a description of the first corrupt file; null when at most the tail is torn */
     @Nullable
     public String findCorruption() throws IOException {
+        for (Path file : voteFiles()) {
+            if (Files.size(file) == 0) { // as earlier versions left it on a full disk
+                return file + " is empty";
+            }
+        }
         for (LogSegmentPath segment : segments()) {
             if (RaftSegmentCheck.isCorrupt(segment.getPath())) {
                 return segment.getPath() + " is corrupt";
@@ -73,23 +76,16 @@ public final class RaftStorageFiles {
 
     /** @return whether the term and vote are stored */
     public boolean hasMetadata() throws IOException {
-        return !metadataDirectories().isEmpty();
+        return !voteFiles().isEmpty();
     }
 
-    /** Makes the last rename of the term and vote file durable. Safe while Ratis is running. */
-    public void fsyncMetadata() throws IOException {
-        for (Path directory : metadataDirectories()) {
-            DiskDirectory.open(directory).fsync();
-        }
-    }
-
-    private List<Path> metadataDirectories() throws IOException {
+    private List<Path> voteFiles() throws IOException {
         if (!Files.exists(directory)) {
             return List.of();
         }
         try (Stream<Path> groups = Files.list(directory)) {
-            return groups.map(group -> group.resolve("current"))
-                    .filter(current -> Files.exists(current.resolve(METADATA)))
+            return groups.map(group -> group.resolve("current").resolve(VoteFile.NAME))
+                    .filter(Files::exists)
                     .toList();
         }
     }

@@ -1,23 +1,21 @@
 package io.ternmq.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
-import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
-import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.cluster.storage.VoteFile;
 import io.ternmq.log.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -26,12 +24,21 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RatisNodeTest {
     private static final long SILENT_MS = 1_000;
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final RaftPeerId ID = RaftPeerId.valueOf("n0");
+
+    private final NodeAddress address = new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress();
+    private final RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), NodeMembership.peer("n0", address));
+    private final List<RaftStorageMetadata> atStart = new CopyOnWriteArrayList<>();
 
     @TempDir
     private Path directory;
@@ -67,60 +74,54 @@ class RatisNodeTest {
                 .isGreaterThan(100);
     }
 
-    /** Of two real Ratis servers, the leader needs the other one's vote. */
     @Test
-    void theMetadataDirectoryIsFsyncedBetweenAVoteAndItsResponse() throws Exception {
-        List<NodeAddress> addresses = List.of(
-                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress(),
-                new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress());
-        RaftGroup group = RaftGroup.valueOf(
-                RaftGroupId.randomId(),
-                NodeMembership.peer("n0", addresses.get(0)),
-                NodeMembership.peer("n1", addresses.get(1)));
-        var storedAtFsync = new LinkedBlockingQueue<String>();
-        List<RatisNode> nodes = new ArrayList<>();
+    void ratisStoresItsVoteInOurFileAndReadsItAtTheNextStart() throws Exception {
+        RatisNode node = singleNode();
         try {
-            for (int i = 0; i < 2; i++) {
-                Path folder = directory.resolve("n" + i);
-                NodeAddress nodeAddress = addresses.get(i);
-                Parameters parameters = new Parameters();
-                PeerRpc.register(Map.of(), new VoteFsync(() -> storedAtFsync.add(fsync(folder, group))), parameters);
-                nodes.add(new RatisNode(
-                        id -> RaftServer.newBuilder()
-                                .setServerId(id)
-                                .setParameters(parameters)
-                                .setProperties(RatisSettings.server(
-                                        folder.resolve(RaftStorageFiles.DIRECTORY),
-                                        nodeAddress.peerAddress(),
-                                        SILENT_MS,
-                                        Long.MAX_VALUE,
-                                        1))
-                                .setStateMachine(new BaseStateMachine()),
-                        true));
-                nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
-            }
-            String stored;
-            do { // pre-votes store nothing
-                stored = storedAtFsync.poll(2, TimeUnit.MINUTES);
-            } while (stored != null && !stored.contains("votedFor=n"));
-            assertThat(stored).contains("votedFor=n");
+            node.serve(ID, group);
+            await().atMost(PATIENCE).until(() -> node.division().getInfo().isLeader());
+            assertThat(node.division().getRaftStorage().getMetadataFile()).isInstanceOf(VoteFile.class);
+            node.close();
+
+            node.serve(ID, group);
+
+            assertThat(atStart).hasSize(2);
+            assertThat(atStart.get(1).getTerm()).isPositive();
+            assertThat(atStart.get(1).getVotedFor()).isEqualTo(ID);
         } finally {
-            for (RatisNode node : nodes) {
-                node.close();
-            }
+            node.close();
         }
     }
 
-    private static String fsync(Path folder, RaftGroup group) {
+    @Test
+    void aServerWhoseStartFailedIsNotRunning() throws Exception {
+        Path current = directory.resolve(group.getGroupId().getUuid() + "/current");
+        Files.createFile(Files.createDirectories(current).resolve("raft-meta"));
+        RatisNode node = singleNode();
         try {
-            var files = new RaftStorageFiles(folder);
-            files.fsyncMetadata();
-            return files.hasMetadata()
-                    ? Files.readString(
-                            folder.resolve("raft/" + group.getGroupId().getUuid() + "/current/raft-meta"))
-                    : "";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            assertThatThrownBy(() -> node.serve(ID, group)).hasMessageContaining("raft-meta");
+            assertThat(node.isRunning()).isFalse();
+        } finally {
+            node.close();
+        }
+    }
+
+    private RatisNode singleNode() {
+        return new RatisNode(
+                id -> RaftServer.newBuilder()
+                        .setServerId(id)
+                        .setProperties(
+                                RatisSettings.server(directory, address.peerAddress(), SILENT_MS, Long.MAX_VALUE, 1))
+                        .setStateMachine(new WithVoteFile()),
+                false);
+    }
+
+    private final class WithVoteFile extends BaseStateMachine {
+        @Override
+        public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+            super.initialize(server, groupId, storage);
+            atStart.add(storage.getMetadataFile().getMetadata());
+            LogStateMachine.useVoteFile(storage, failure -> {});
         }
     }
 }

@@ -150,7 +150,7 @@ class RatisThreadsTest {
                     Long.MAX_VALUE,
                     1);
             var parameters = new Parameters();
-            PeerRpc.register(Map.of(), new VoteFsync(() -> {}), parameters);
+            PeerRpc.register(Map.of(), parameters);
             var recorder = new Recorder();
             recorders.add(recorder);
             nodes.add(new RatisNode(
