@@ -6,7 +6,6 @@ import io.ternmq.log.storage.SliceOutput;
  * One section (slice) of a checkpoint, waiting to be written.
  *
  * @param owner the component that the slice belongs to; one of the owner constants of {@link CheckpointLayout}
- * @param number index among the owner's slices
  * @param stamp the log end position when the slice was produced
  */
 record CheckpointSlice(int owner, int number, long stamp, SliceOutput bytes) {}

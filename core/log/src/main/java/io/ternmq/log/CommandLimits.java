@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param commandBytesMax maximum sum of {@link #messageBytes} and {@link #controlBytes} over a command's records
  */
 public record CommandLimits(int recordBytesMax, int commandBytesMax) {
-    /** Maximum number of key hashes per record. */
     public static final int KEYS_MAX = EntryLayout.KEYS_MAX;
 
     /**

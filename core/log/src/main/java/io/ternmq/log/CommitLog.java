@@ -156,7 +156,6 @@ public final class CommitLog implements AutoCloseable {
      * entries (messages into the indexes, control records into {@code state}) and truncates a torn tail. The recovered
      * log is fsynced and published before this method returns.
      *
-     * @param directory the shard's directory
      * @throws io.ternmq.log.storage.DirectoryLockedException if another process has the log open; the message gives
      *     its process id
      * @throws LogOpenException if opening would lose data; the message tells the operator what to do
@@ -245,8 +244,6 @@ public final class CommitLog implements AutoCloseable {
     // ---- batches
 
     /**
-     * Begins a batch.
-     *
      * @param timeMs timestamp for the batch's records; if it is lower than the previous batch's timestamp, the
      *     previous timestamp is used
      */
@@ -497,7 +494,6 @@ public final class CommitLog implements AutoCloseable {
         return diskSpaceGuard.fits(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, mayUseReserve);
     }
 
-    /** Returns the name of the storage, for use in error messages when {@link #hasSpace} is false. */
     public String storageName() {
         return storageName;
     }
@@ -715,7 +711,6 @@ public final class CommitLog implements AutoCloseable {
         isCheckpointRequested = true;
     }
 
-    /** Returns whether a checkpoint is in progress that {@link #workOnCheckpoint} has yet to finish. */
     public boolean isCheckpointing() {
         return checkpointProducer.task() != null;
     }

@@ -11,7 +11,6 @@ import java.util.List;
  * Size and free space of the log's disk.
  *
  * @param totalBytes total size; 0 if unknown
- * @param usableBytes free space
  */
 public record DiskSpace(long totalBytes, long usableBytes) {
     static DiskSpace of(LogDirectory directory) {

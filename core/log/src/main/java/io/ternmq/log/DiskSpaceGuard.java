@@ -41,11 +41,7 @@ final class DiskSpaceGuard {
     /** Set by the preallocation task, which rechecks periodically. */
     private volatile boolean full;
 
-    /**
-     * Creates the guard.
-     *
-     * @param reserveIndexSpace preallocates the index space that a command needs and returns whether it succeeded
-     */
+    /** @param reserveIndexSpace preallocates the index space that a command needs and returns whether it succeeded */
     DiskSpaceGuard(
             SegmentFiles files,
             LogFailureLatch logFailureLatch,

@@ -42,8 +42,6 @@ final class EntryBuilder implements AutoCloseable {
     private boolean commandOpensEntry;
 
     /**
-     * Creates a builder.
-     *
      * @param batchBytesMax maximum bytes buffered before {@link #markWritten} is called, including headers and tables
      */
     EntryBuilder(int batchBytesMax) {

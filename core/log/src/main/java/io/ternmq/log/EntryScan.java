@@ -32,7 +32,6 @@ final class EntryScan implements AutoCloseable {
         this.unread = unread;
     }
 
-    /** Selects the segment for subsequent reads. */
     void select(Segment newSegment) {
         if (segment != newSegment) {
             segment = newSegment;
@@ -92,7 +91,6 @@ final class EntryScan implements AutoCloseable {
         return unread;
     }
 
-    /** Returns why the last read failed. */
     String problem() {
         return problem == null ? "" : problem;
     }

@@ -35,7 +35,6 @@ final class EntryView {
         return buffer;
     }
 
-    /** Returns the entry's start index in the buffer. */
     int index() {
         return at;
     }
@@ -173,7 +172,6 @@ final class EntryView {
 
     // ---- rows
 
-    /** Positions the cursor before the first row. */
     void beginRows() {
         nextRow = at + tableOffset();
         nextRecordIndex = at + EntryLayout.HEADER_BYTES;

@@ -12,11 +12,7 @@ import org.agrona.DirectBuffer;
 public final class LogDump implements AutoCloseable {
     /** Receives entries, records and corrupt ranges in log order. */
     public interface Visitor {
-        /**
-         * Receives an entry header.
-         *
-         * @return false to stop
-         */
+        /** @return false to stop */
         boolean entry(Entry entry);
 
         /**
@@ -77,11 +73,7 @@ public final class LogDump implements AutoCloseable {
         this.scan = scan;
     }
 
-    /**
-     * Opens a log read-only.
-     *
-     * @param directory the shard's directory
-     */
+    /** @param directory the shard's directory */
     public static LogDump open(LogDirectory directory) throws IOException {
         FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
         UnreadablePages unread = new UnreadablePages(UnreadablePages.COUNT_MAX);

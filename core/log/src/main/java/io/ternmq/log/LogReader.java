@@ -188,7 +188,6 @@ public final class LogReader {
 
     /** The result of reading one message. */
     public enum ReadStatus {
-        /** The sink accepted the message. */
         READ,
         /** The message does not exist or has been deleted. */
         NONE,

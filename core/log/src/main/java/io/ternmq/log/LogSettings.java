@@ -48,8 +48,6 @@ public record LogSettings(
     }
 
     /**
-     * The retention policy.
-     *
      * @param ageMs segments whose last entry is older than this are deleted
      * @param bytesMax the oldest segments are deleted while the log is larger than this
      */

@@ -42,8 +42,6 @@ final class Maintenance {
     private volatile @Nullable Thread thread;
 
     /**
-     * Creates the runner.
-     *
      * @param activity a counter that changes whenever the log is written or scrubbed
      * @param isWaiting whether a task polls for something that does not wake the thread, such as free disk space
      */

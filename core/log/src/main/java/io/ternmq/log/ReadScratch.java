@@ -58,7 +58,6 @@ public final class ReadScratch implements AutoCloseable {
         return checksum.of(buffer, index, length);
     }
 
-    /** Releases an oversized buffer. */
     void shrink() {
         if (buffer.capacity() > SPAN_BYTES_MAX) {
             BufferUtil.free(buffer);

@@ -47,11 +47,7 @@ final class Recovery {
         this.progress = progress;
     }
 
-    /**
-     * Runs recovery.
-     *
-     * @param newLogId the id to use if a new log is created
-     */
+    /** @param newLogId the id to use if a new log is created */
     Outcome run(long newLogId) throws IOException {
         files.spare().discard();
         int invalidCheckpoints = checkpoints.verifyAll();

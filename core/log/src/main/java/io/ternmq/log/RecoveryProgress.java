@@ -18,13 +18,11 @@ final class RecoveryProgress {
         this.reportedMs = clock.time();
     }
 
-    /** Sets the range that will be read. */
     void begin(long newBegin, long newEnd) {
         begin = newBegin;
         end = newEnd;
     }
 
-    /** Records that everything before the position has been read. */
     void at(long position) {
         long nowMs = clock.time();
         if (nowMs - reportedMs >= INTERVAL_MS) {

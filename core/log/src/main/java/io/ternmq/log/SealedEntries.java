@@ -13,7 +13,6 @@ final class SealedEntries {
         committedPosition = position;
     }
 
-    /** Blocks until leadership is confirmed. */
     void confirmLeadership() {
         if (committer != null) {
             committer.confirmLeadership();

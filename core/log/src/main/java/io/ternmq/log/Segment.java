@@ -30,8 +30,6 @@ final class Segment {
     private long firstTimeMs = TIME_UNKNOWN;
 
     /**
-     * Creates a segment.
-     *
      * @param end position after the last entry
      * @param filledEnd position after the preallocated zeros
      */

@@ -30,11 +30,7 @@ final class UnreadablePages {
 
     record Range(long begin, long end) {}
 
-    /**
-     * Creates a tracker.
-     *
-     * @param countMax number of unreadable pages tolerated before reads fail
-     */
+    /** @param countMax number of unreadable pages tolerated before reads fail */
     UnreadablePages(int countMax) {
         this.countMax = countMax;
     }

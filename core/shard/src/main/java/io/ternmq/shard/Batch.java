@@ -90,7 +90,6 @@ final class Batch implements Decision, StagedChanges.Target {
         this.errorHandler = errorHandler;
     }
 
-    /** Starts a new batch at the given shard time. */
     void clear(long timeMs) {
         nowMs = timeMs;
         bytes = 0;

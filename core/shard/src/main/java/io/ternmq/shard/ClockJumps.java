@@ -96,7 +96,6 @@ final class ClockJumps {
         return ageMs;
     }
 
-    /** Returns whether {@link #persist} has changes to write. */
     boolean isChanged() {
         return changed;
     }

@@ -70,7 +70,6 @@ final class GroupCommit {
                 && nowNanos - acknowledgedNanos < usualNanos;
     }
 
-    /** Returns the duration of the last fsync. */
     long lastNanos() {
         return lastNanos;
     }

@@ -23,7 +23,6 @@ final class Mailbox {
         this.bytesMax = bytesMax;
     }
 
-    /** Enqueues the command, or returns false if a limit is reached. */
     boolean offer(Command command) {
         int bytes = command.heldBytes();
         if (bytes > 0 && heldBytes.addAndGet(bytes) > bytesMax) {
@@ -52,7 +51,6 @@ final class Mailbox {
         return commands.poll();
     }
 
-    /** Releases the bytes held by a completed command. */
     void release(Command command) {
         int bytes = command.heldBytes();
         if (bytes > 0) {

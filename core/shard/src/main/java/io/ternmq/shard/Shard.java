@@ -107,8 +107,6 @@ public final class Shard implements AutoCloseable {
      * background work runs before {@link #start}.
      *
      * @param opened owned and closed by the shard
-     * @param clock wall clock, in milliseconds
-     * @param nanoClock monotonic clock
      */
     public static Shard lead(
             ShardSettings settings, ShardLog opened, EpochClock clock, NanoClock nanoClock, ShardListener listener) {

@@ -32,11 +32,7 @@ final class ShardClock {
     /** A shard time and the monotonic clock reading taken with it. */
     private record Sample(long timeMs, long nanos) {}
 
-    /**
-     * @param clock wall clock, in milliseconds
-     * @param nanoClock monotonic clock
-     * @param lastMs timestamp of the last log entry
-     */
+    /** @param lastMs timestamp of the last log entry */
     ShardClock(EpochClock clock, NanoClock nanoClock, long lastMs) {
         this.clock = clock;
         this.nanoClock = nanoClock;

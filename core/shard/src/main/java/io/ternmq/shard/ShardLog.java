@@ -46,7 +46,6 @@ public final class ShardLog implements AutoCloseable {
     /**
      * Opens and recovers the log in the directory.
      *
-     * @param clock wall clock, in milliseconds
      * @throws io.ternmq.log.LogOpenException if opening would lose data; the message says what to do
      */
     public static ShardLog open(

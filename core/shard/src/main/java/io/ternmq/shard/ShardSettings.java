@@ -8,12 +8,9 @@ import io.ternmq.shard.transaction.TransactionSettings;
 /**
  * A shard's configuration.
  *
- * @param log storage engine settings
- * @param flush when a write is acknowledged
  * @param flushIntervalMs with {@link Flush#ASYNC}, the maximum delay before appended messages are fsynced; 1 to 60,000
  * @param mailboxCountMax maximum number of queued requests; a power of two
  * @param mailboxBytesMax maximum off-heap bytes held by queued requests
- * @param transactions transaction check settings
  * @param queueLockMs how long a queue's consumers may be inactive before group members using the other mode (offset or
  *     lease) can take it over; 1 to 600,000
  * @param openMessagesMax maximum number of leased, unacknowledged messages across all groups; 1,024 or more

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param startPosition first retained byte of the log
  * @param corruptionCount corrupt or unreadable log regions found since the shard was opened
  * @param waitingConsumers consumers in a long poll
- * @param mailboxCount queued commands
  * @param stoppedReason why the shard stopped, or null while it runs
  */
 public record ShardStats(

@@ -50,7 +50,6 @@ final class StagedChanges {
         tagHashes[count++] = tagHash;
     }
 
-    /** Passes all changes to the target in order, then clears them. */
     void drainTo(Target target) {
         for (int i = 0; i < count; i++) {
             ControlRecord record = records[i];

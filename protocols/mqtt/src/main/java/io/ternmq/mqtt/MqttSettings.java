@@ -9,13 +9,9 @@ import java.util.List;
 /**
  * Configuration of the MQTT server.
  *
- * @param host the bind address
  * @param isExposed whether other machines can connect, directly or through a local proxy
  * @param ports the ports; 0 picks a free one
  * @param fallsBackToFreePort whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
- * @param tls the server's TLS configuration
- * @param connections the connection limits
- * @param sessions the session limits
  * @param topics where MQTT topics are stored
  */
 public record MqttSettings(

@@ -11,7 +11,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A bearer token that authenticates a program as a user. Only its digest is stored in the log.
  *
- * @param label the owner's description of its purpose
  * @param createdMs the creation time in epoch milliseconds
  * @param expiresMs the expiry time in epoch milliseconds; {@link Long#MAX_VALUE} for never
  */
@@ -39,7 +38,6 @@ public record AccessToken(String digest, String user, String label, long created
         return new SettingKey(SettingKey.ACCOUNT_TOKENS, digest);
     }
 
-    /** Serialises the token as a setting value. */
     public String format() {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("user", user);

@@ -18,12 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A user, stored in the log as one setting.
  *
  * @param name unique; RocketMQ clients call it the access key
- * @param role the global role
  * @param enabled false blocks all access
  * @param passwordHash the hash of the login password; null if there is none
  * @param sealedSecret the signing secret of applications, encrypted by {@link SecretBox}; null if there is none
  * @param grants permissions in addition to the role
- * @param createdMs the creation time in epoch milliseconds
  */
 public record Account(
         String name,
@@ -64,7 +62,6 @@ public record Account(
         return new SettingKey(SettingKey.ACCOUNTS, name);
     }
 
-    /** Serialises the user as a setting value. */
     public String format() {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("role", role.label());

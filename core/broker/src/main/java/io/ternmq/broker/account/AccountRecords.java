@@ -278,7 +278,6 @@ public final class AccountRecords {
         return new AccessToken(Secrets.digest(secret), user, label, clock.time(), expiresMs);
     }
 
-    /** Stores a token for an existing user. */
     public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
         requireExisting(edit, token.user());
         requireCapacity(edit, SettingKey.ACCOUNT_TOKENS, "tokens");

@@ -53,7 +53,6 @@ public final class Authentication implements Authenticator {
         this.loginThrottle = new LoginThrottle(clock);
     }
 
-    /** Returns the authorizer that checks outgoing messages against the users' current permissions. */
     public Authorizer authorizer() {
         return authorizer;
     }

@@ -127,7 +127,6 @@ public final class LoginThrottle {
      *
      * @param address the source address, without a port
      * @param name the claimed user name
-     * @param count the failures since the last report
      */
     public record Failure(HostAddress address, String name, int count) {}
 

@@ -38,12 +38,10 @@ public final class AdminService {
         return shard;
     }
 
-    /** Returns the shard access bound to the caller's permissions. */
     ShardAccess shard() {
         return shard;
     }
 
-    /** Returns the caller's principal, for admin operations that are implemented elsewhere. */
     public Principal principal() {
         return shard.principal();
     }

@@ -49,7 +49,6 @@ public final class Backlog {
             return Names.isRetryTopic(topic);
         }
 
-        /** Returns the number of ready and in-flight messages. */
         public long messages() {
             return ready + inFlight;
         }

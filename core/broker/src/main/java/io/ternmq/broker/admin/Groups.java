@@ -72,7 +72,6 @@ public final class Groups implements GroupAdmin {
         return shard.findGroup(name) != null;
     }
 
-    /** Returns the group's configuration, or throws if the group does not exist. */
     public GroupConfig config(String name) {
         return shard.group(name);
     }

@@ -52,7 +52,6 @@ public final class Members implements MemberAdmin {
         return Page.byName(all, member -> member.key() + ' ' + member.address(), page);
     }
 
-    /** Returns the number of connected consumers of the group. */
     public int consumerCount(String group) {
         ConsumerGroupView found = shard.membership().consumers(group);
         return (found == null ? 0 : found.members().size()) + pollers(group).size();

@@ -156,7 +156,6 @@ public final class Messages implements MessageAdmin {
                 : Optional.of(found.get(0));
     }
 
-    /** Returns the message with this offset id, in any topic. */
     Optional<MessageView> atOffsetId(String id) {
         try {
             return Optional.ofNullable(at(OffsetMessageId.decode(id).position(), Integer.MAX_VALUE));

@@ -61,7 +61,6 @@ final class PartitionScan {
     /**
      * An offset range of a queue.
      *
-     * @param queueNo the shard-wide queue number
      * @param begin inclusive
      * @param end exclusive
      */

@@ -29,8 +29,6 @@ final class RedriveMarks {
     private RedriveMarks() {}
 
     /**
-     * Parses stored marks.
-     *
      * @param text the result of {@link #text}; empty for no marks
      * @throws IllegalArgumentException if the text is malformed
      */

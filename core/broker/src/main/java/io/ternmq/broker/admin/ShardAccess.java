@@ -65,12 +65,10 @@ public final class ShardAccess {
         this.scratch = scratch;
     }
 
-    /** Returns an access restricted to the principal's permissions. */
     ShardAccess of(Principal caller) {
         return caller == principal ? this : new ShardAccess(broker, brokerName, producer, caller, scratch);
     }
 
-    /** Returns a producer with the caller's permissions. */
     InternalProducer producer() {
         return Objects.requireNonNull(producer, "this access cannot send").of(principal);
     }
@@ -119,13 +117,11 @@ public final class ShardAccess {
         return broker.catalog();
     }
 
-    /** Returns the topics that the caller may view. */
     Stream<Topic> visibleTopics() {
         principal.requireList();
         return broker.catalog().topics().stream().filter(topic -> principal.mayViewTopic(topic.name()));
     }
 
-    /** Returns the groups that the caller may view. */
     Stream<GroupConfig> visibleGroups() {
         principal.requireList();
         return broker.catalog().groups().stream().filter(group -> principal.mayViewGroup(group.name()));
@@ -148,7 +144,6 @@ public final class ShardAccess {
         return broker.catalog().group(name);
     }
 
-    /** Returns the topic, or throws if it does not exist. */
     Topic topic(String name) {
         Topic topic = find(name);
         if (topic == null) {
@@ -157,7 +152,6 @@ public final class ShardAccess {
         return topic;
     }
 
-    /** Returns the group, or throws if it does not exist. */
     GroupConfig group(String name) {
         GroupConfig group = findGroup(name);
         if (group == null) {

@@ -81,7 +81,6 @@ public final class Topics implements TopicAdmin {
         return view(shard.topic(name), backlog.recent());
     }
 
-    /** Returns the topic's configuration, or throws if the topic does not exist. */
     public TopicConfig config(String name) {
         return shard.topic(name).config();
     }

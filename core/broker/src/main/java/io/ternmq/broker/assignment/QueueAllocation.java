@@ -37,7 +37,6 @@ enum QueueAllocation {
         this.label = label;
     }
 
-    /** Returns the named strategy, or null if it is unknown. */
     static @Nullable QueueAllocation of(String label) {
         for (QueueAllocation allocation : values()) {
             if (allocation.label.equals(label)) {

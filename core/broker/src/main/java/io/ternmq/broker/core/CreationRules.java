@@ -2,12 +2,7 @@ package io.ternmq.broker.core;
 
 import io.ternmq.protocol.naming.Names;
 
-/**
- * The auto-creation settings.
- *
- * @param topics whether a send creates its topic
- * @param groups whether a consumer creates its group
- */
+/** The auto-creation settings. */
 public record CreationRules(boolean topics, boolean groups) {
     /** Returns whether the named group is auto-created. The groups of RocketMQ's tools always are. */
     public boolean groups(String name) {

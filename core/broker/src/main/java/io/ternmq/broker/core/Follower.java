@@ -3,7 +3,6 @@ package io.ternmq.broker.core;
 /**
  * A follower as seen by the leader.
  *
- * @param address its client address
  * @param behind its lag in Raft log entries
  * @param behindMs how long the oldest of those entries has been missing
  * @param silentMs the time since the last contact

@@ -8,7 +8,6 @@ import java.util.List;
  *
  * @param leader this node's client address; empty on a standalone server
  * @param term increases with each leader change
- * @param followers the other nodes
  */
 public record Replicas(String leader, long term, List<Follower> followers) {
     private static final long RESPONSIVE_MS = 1_000;

@@ -51,7 +51,6 @@ final class ConsumerGroup {
         return kinds.get(member);
     }
 
-    /** Returns the removed member, or null. */
     @Nullable
     Member remove(Connection member) {
         kinds.remove(member);
@@ -92,7 +91,6 @@ final class ConsumerGroup {
         return changed;
     }
 
-    /** Returns the memory used by the subscriptions. */
     long heldBytes() {
         return heldBytes;
     }

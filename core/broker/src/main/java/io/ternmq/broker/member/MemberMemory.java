@@ -19,7 +19,6 @@ public record MemberMemory(long connectionBytesMax, long allBytesMax) {
     public static final MemberMemory DEFAULT =
             new MemberMemory(2 * MIB, Math.max(16 * MIB, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
 
-    /** Returns the estimated bytes of one membership. */
     static int ofMembership(String clientId, String group) {
         return MEMBER_BYTES + Character.BYTES * (clientId.length() + group.length());
     }

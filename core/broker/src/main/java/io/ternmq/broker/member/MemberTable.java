@@ -20,7 +20,6 @@ final class MemberTable {
         return old == null ? null : old.member;
     }
 
-    /** Returns the removed member, or null. */
     @Nullable
     Member remove(Connection connection) {
         Entry old = byConnection.remove(connection);

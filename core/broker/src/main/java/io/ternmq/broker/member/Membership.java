@@ -55,10 +55,7 @@ public final class Membership {
         this(clock, QueueLocks.EXPIRY_MS, MemberMemory.DEFAULT);
     }
 
-    /**
-     * @param lockExpiryMs the timeout of a queue lock that its ordered consumer does not renew
-     * @param memory the memory limits for members
-     */
+    /** @param lockExpiryMs the timeout of a queue lock that its ordered consumer does not renew */
     public Membership(NanoClock clock, long lockExpiryMs, MemberMemory memory) {
         this.clock = clock;
         this.memory = memory;
@@ -66,7 +63,6 @@ public final class Membership {
         this.pollers = new Pollers(clock);
     }
 
-    /** Returns the consumers that poll by lease without joining their group. */
     public Pollers pollers() {
         return pollers;
     }
@@ -200,7 +196,6 @@ public final class Membership {
         }
     }
 
-    /** Removes a consumer from a group, if it is a member. */
     public void leaveConsumers(Connection connection, String group) {
         List<Connection> toNotify;
         synchronized (lock) {
@@ -211,7 +206,6 @@ public final class Membership {
         }
     }
 
-    /** Removes a producer from a group, if it is a member. */
     public void leaveProducers(Connection connection, String group) {
         synchronized (lock) {
             removeProducer(connection, group);
@@ -306,7 +300,6 @@ public final class Membership {
         }
     }
 
-    /** Returns the estimated memory used by all members. */
     public long heldBytes() {
         synchronized (lock) {
             return heldBytes;

@@ -46,10 +46,7 @@ public final class QueueLocks {
 
     private record Holder(String clientId, long renewedNs) {}
 
-    /**
-     * @param clock a monotonic clock
-     * @param expiryMs the timeout of a lock that is not renewed
-     */
+    /** @param expiryMs the timeout of a lock that is not renewed */
     public QueueLocks(NanoClock clock, long expiryMs) {
         this.clock = clock;
         this.expiryNs = TimeUnit.MILLISECONDS.toNanos(expiryMs);

@@ -21,6 +21,5 @@ public record OffsetReadRequest(
         int bytesMax,
         long waitMs,
         long committed) {
-    /** The request carries no offset commit. */
     public static final long NOTHING_COMMITTED = -1;
 }

@@ -52,7 +52,6 @@ final class ReceiveJob {
     private long heldUntilMs;
     private long oldestMs;
 
-    /** @param retryMax the group's retry limit */
     ReceiveJob(
             ConsumeService consumeService,
             Client client,

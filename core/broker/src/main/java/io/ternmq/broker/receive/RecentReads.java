@@ -26,7 +26,6 @@ final class RecentReads {
         this.pageCache = pageCache;
     }
 
-    /** Returns the calling event loop's state. */
     Loop current() {
         return loops.get();
     }

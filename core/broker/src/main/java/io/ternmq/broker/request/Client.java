@@ -60,7 +60,6 @@ public interface Client {
         return true;
     }
 
-    /** Unregisters a waiting request. */
     default void endWaiting() {}
 
     /** Returns whether the event loop may read cached data itself. If not, reader threads perform all reads. */

@@ -6,11 +6,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes the outcome of a shard command to a callback on the client's event loop.
- *
- * @param <T> the command's result type
- */
+/** Passes the outcome of a shard command to a callback on the client's event loop. */
 public final class LoopCallback<T> implements Outcome<T>, Completion {
     private final LoopReplies replies;
     private final Callback<? super T> callback;

@@ -58,10 +58,7 @@ public final class ProduceService {
         this(broker.shard(), options, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
     }
 
-    /**
-     * @param consumesInOrder tests whether a group is currently consuming in order
-     * @param listener notified of stored messages
-     */
+    /** @param consumesInOrder tests whether a group is currently consuming in order */
     public ProduceService(
             Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
         this.shard = shard;

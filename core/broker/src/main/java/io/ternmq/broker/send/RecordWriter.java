@@ -126,7 +126,6 @@ final class RecordWriter {
         return properties;
     }
 
-    /** Redirects the message to another topic. */
     void redirectTo(String newTopic) {
         topic = newTopic;
         scan();
@@ -136,7 +135,6 @@ final class RecordWriter {
         return producerGroup;
     }
 
-    /** Returns the changes to store atomically with the message. */
     AppendRule alongside() {
         return alongside;
     }
@@ -156,7 +154,6 @@ final class RecordWriter {
         return Objects.requireNonNullElse(MessageProperties.find(bytes, 0, bytes.capacity(), name), "");
     }
 
-    /** Returns a copy of the message's properties. */
     Map<String, String> propertiesMap() {
         DirectBuffer bytes = fields.propertiesBytes();
         return MessageProperties.parse(bytes, 0, bytes.capacity());

@@ -37,7 +37,6 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
      * @param sentMs when the request started, on the shard's monotonic clock
      */
     record Request(Client client, ProduceCallback callback, Topic topic, int queueId, MessageType kind, long sentMs) {
-        /** Returns the shard-wide queue number. */
         int queueNo() {
             return topic.queueNo(queueId);
         }

@@ -64,7 +64,6 @@ final class SentProperties {
         return tagHash;
     }
 
-    /** Returns the buffer index of the unique key. */
     int uniqueKeyIndex() {
         return uniqueKeyIndex;
     }
@@ -103,7 +102,6 @@ final class SentProperties {
         return keyed;
     }
 
-    /** Returns whether the message has an ordering key. */
     boolean isOrdered() {
         return ordered;
     }

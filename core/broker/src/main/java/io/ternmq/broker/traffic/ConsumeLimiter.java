@@ -34,7 +34,6 @@ public record ConsumeLimiter(Throttle group, Throttle client) {
         return (int) Math.max(1, Math.min(wanted, Math.min(group.bytes(nowMs), client.bytes(nowMs))));
     }
 
-    /** Charges a delivery to both limits. */
     public void charge(long messages, long bytes, long nowMs) {
         group.charge(messages, bytes, nowMs);
         client.charge(messages, bytes, nowMs);

@@ -35,7 +35,6 @@ public final class Latencies {
         return BOUNDS_MS.clone();
     }
 
-    /** Returns the count of each bucket. */
     public long[] counts() {
         return IntStream.range(0, counts.length).mapToLong(i -> counts[i].sum()).toArray();
     }

@@ -20,22 +20,12 @@ public final class PastTotals {
     private Sample today = Sample.NONE;
     private Sample yesterday = Sample.NONE;
 
-    /**
-     * The totals since startup at one point in time.
-     *
-     * @param delivered messages delivered to groups
-     * @param responses the responses that carried them
-     */
+    /** The totals since startup at one point in time. */
     public record Sample(long ms, long sent, long delivered, long responses) {
         static final Sample NONE = new Sample(0, 0, 0, 0);
     }
 
-    /**
-     * Rates per second.
-     *
-     * @param delivered messages delivered to groups
-     * @param responses the responses that carried them
-     */
+    /** Rates per second. */
     public record Rates(double sent, double delivered, double responses) {}
 
     PastTotals() {}

@@ -4,7 +4,6 @@ package io.ternmq.broker.traffic;
  * The traffic in one direction over a recent window.
  *
  * @param bytes the total record size
- * @param calls the number of requests
  * @param messagesPerSecond over the window, or since the first message if that is shorter
  */
 public record Throughput(long messages, long bytes, long calls, double messagesPerSecond) {

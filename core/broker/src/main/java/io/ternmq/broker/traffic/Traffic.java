@@ -91,7 +91,6 @@ public final class Traffic {
         void accept(String topic, MessageType kind, long messages, long bytes);
     }
 
-    /** Reports the totals of all message types except normal. */
     public void forEachKind(KindSink sink) {
         byType.forEach(
                 (key, counters) -> sink.accept(key.topic, key.kind, counters.messages.sum(), counters.bytes.sum()));

@@ -50,11 +50,7 @@ final class BlockFile implements AutoCloseable {
         return map(directory, size, name);
     }
 
-    /**
-     * Opens an existing file.
-     *
-     * @throws CorruptIndexException if its size, number or generation is wrong
-     */
+    /** @throws CorruptIndexException if its size, number or generation is wrong */
     static BlockFile open(LogDirectory directory, BlockSize size, int fileNumber, long generation) throws IOException {
         String name = size.fileName(fileNumber);
         try (StorageFile file = directory.open(name, OpenMode.READ)) {

@@ -57,7 +57,6 @@ public final class IndexEntries {
         return sizes[checkIndex(i)];
     }
 
-    /** Returns the CRC-32C of the whole record. */
     public int crc(int i) {
         return crcs[checkIndex(i)];
     }

@@ -29,11 +29,7 @@ final class KeyBuffer implements AutoCloseable {
     private int generationCount;
     private long positionBefore;
 
-    /**
-     * Creates a buffer.
-     *
-     * @param capacity number of entries, at most {@link #ENTRY_COUNT_MAX}
-     */
+    /** @param capacity number of entries, at most {@link #ENTRY_COUNT_MAX} */
     KeyBuffer(int capacity) {
         this.capacity = capacity;
         this.entries = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity * KeyRunLayout.ENTRY_BYTES));

@@ -20,11 +20,7 @@ final class KeyMerger {
     private final LogDirectory directory;
     private final int bufferEntryCount;
 
-    /**
-     * Creates a merger.
-     *
-     * @param bufferEntryCount maximum number of entries in a level 0 run
-     */
+    /** @param bufferEntryCount maximum number of entries in a level 0 run */
     KeyMerger(LogDirectory directory, int bufferEntryCount) {
         this.directory = directory;
         this.bufferEntryCount = bufferEntryCount;

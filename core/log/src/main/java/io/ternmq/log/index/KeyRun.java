@@ -23,11 +23,7 @@ final class KeyRun {
         this.span = span;
     }
 
-    /**
-     * Opens a run without reading its entries.
-     *
-     * @throws CorruptIndexException if its header, size or name is invalid
-     */
+    /** @throws CorruptIndexException if its header, size or name is invalid */
     static KeyRun open(LogDirectory directory, String name) throws IOException {
         StorageFile file = directory.open(name, OpenMode.READ);
         try {

@@ -55,11 +55,7 @@ record KeyRunSpan(
         return header.putInt(KeyRunLayout.HEADER_CRC_AT, KeyRunLayout.headerCrc(header));
     }
 
-    /**
-     * Parses a header.
-     *
-     * @throws CorruptIndexException if it is incomplete, corrupt or of another format
-     */
+    /** @throws CorruptIndexException if it is incomplete, corrupt or of another format */
     static KeyRunSpan fromHeader(ByteBuffer header) throws CorruptIndexException {
         if (header.limit() < KeyRunLayout.HEADER_BYTES
                 || header.getInt(KeyRunLayout.MAGIC_AT) != KeyRunLayout.MAGIC

@@ -39,7 +39,6 @@ public final class MemoryAccount implements AutoCloseable {
         return budget;
     }
 
-    /** Returns an empty charge, for an owner whose size changes. */
     public Charge newCharge(MemoryUse use) {
         return new Charge(this, use);
     }

@@ -26,10 +26,7 @@ public final class MemoryLimit {
     private final @Nullable MemoryAccount account;
     private final AtomicLong heldBytes = new AtomicLong();
 
-    /**
-     * @param bytesMax the total limit
-     * @param shareMax the limit per client; at most {@code bytesMax}
-     */
+    /** @param shareMax the limit per client; at most {@code bytesMax} */
     public MemoryLimit(long bytesMax, long shareMax) {
         this(bytesMax, shareMax, null);
     }

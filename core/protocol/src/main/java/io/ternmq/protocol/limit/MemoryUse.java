@@ -33,7 +33,6 @@ public enum MemoryUse {
         return reservedPercent;
     }
 
-    /** Returns a description for errors and logs. */
     public String description() {
         return description;
     }

@@ -5,7 +5,6 @@ public interface Connection {
     /** Returns the client's host and port, for display. */
     String remoteAddress();
 
-    /** Returns the protocol name, for display. */
     default String protocol() {
         return "remoting";
     }

@@ -146,7 +146,6 @@ public final class TopicSubscription {
         return tagHashes.length == 0 ? Set.of() : tagsOf(expression);
     }
 
-    /** Returns the estimated memory use. */
     public int heldBytes() {
         int textBytes = Character.BYTES * (topic.length() + expressionType.length() + expression.length());
         int filterBytes = compiled.filter == null ? 0 : FILTER_BYTES_PER_CHAR * expression.length();

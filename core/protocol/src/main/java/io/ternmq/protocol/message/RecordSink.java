@@ -6,8 +6,6 @@ import org.agrona.DirectBuffer;
 @FunctionalInterface
 public interface RecordSink {
     /**
-     * Receives one record.
-     *
      * @param buffer holds the record; valid only during the call
      * @param offset its queue offset
      * @return false to stop without consuming this record

@@ -11,7 +11,6 @@ public record SettingKey(String namespace, String key) {
     /** User accounts. Their credentials are secret. */
     public static final String ACCOUNTS = "TERN_ACCOUNT";
 
-    /** Access tokens. */
     public static final String ACCOUNT_TOKENS = ACCOUNTS + "_TOKEN";
 
     /** State shared by all accounts. */

@@ -8,6 +8,5 @@ public interface ReceiveCollector extends ResponseCollector<LeasedMessageSink, R
      */
     void setPopTime(long popTimeMs);
 
-    /** Returns the number of bytes collected. */
     long bytes();
 }

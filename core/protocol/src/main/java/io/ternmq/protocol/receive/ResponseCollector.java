@@ -31,7 +31,6 @@ public interface ResponseCollector<S, T> extends Callback<T> {
         return false;
     }
 
-    /** Discards the collected messages. */
     void discard();
 
     /** Implemented by the collectors of reads by offset whose clients can read from a follower. */

@@ -5,10 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A consumer's disposition of a leased message. */
 public sealed interface Settlement {
-    /** Acknowledges the message. */
     Settlement ACKNOWLEDGED = new Acknowledged();
 
-    /** Dead-letters the message. */
     Settlement DEAD_LETTERED = new DeadLettered("");
 
     /**
@@ -21,18 +19,10 @@ public sealed interface Settlement {
 
     record Acknowledged() implements Settlement {}
 
-    /**
-     * Dead-letters the message with a reason.
-     *
-     * @param failure a single line; may be empty
-     */
+    /** @param failure a single line; may be empty */
     record DeadLettered(String failure) implements Settlement {}
 
-    /**
-     * Extends the lease.
-     *
-     * @param invisibleMs the new duration from now; at least 1
-     */
+    /** @param invisibleMs the new duration from now; at least 1 */
     record Extended(long invisibleMs) implements Settlement {}
 
     /**

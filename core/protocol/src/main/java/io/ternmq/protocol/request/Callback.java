@@ -2,11 +2,7 @@ package io.ternmq.protocol.request;
 
 import java.util.function.Consumer;
 
-/**
- * Receives the outcome of a request. Exactly one method is called, once, on the client's event loop.
- *
- * @param <T> the result type
- */
+/** Receives the outcome of a request. Exactly one method is called, once, on the client's event loop. */
 public interface Callback<T> {
     /** The request succeeded and its effect is durable. */
     void onSuccess(T result);

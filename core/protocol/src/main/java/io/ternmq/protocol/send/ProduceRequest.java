@@ -13,7 +13,6 @@ public interface ProduceRequest {
 
     String topic();
 
-    /** Returns the queue id, or {@link #ANY_QUEUE}. */
     int queueId();
 
     /** Returns whether to reject the request rather than let a priority override its queue. */
@@ -75,6 +74,5 @@ public interface ProduceRequest {
         return this;
     }
 
-    /** Releases what {@link #retain} retained. */
     default void release() {}
 }

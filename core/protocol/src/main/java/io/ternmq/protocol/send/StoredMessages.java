@@ -13,10 +13,8 @@ public interface StoredMessages {
 
     long offset(int i);
 
-    /** Returns the log position of the i-th message. */
     long position(int i);
 
-    /** Returns the buffer that holds the i-th message's record. */
     DirectBuffer buffer(int i);
 
     /**
@@ -38,7 +36,6 @@ public interface StoredMessages {
         return true;
     }
 
-    /** Returns the buffer index of a single message's unique key. */
     int uniqueKeyIndex();
 
     /** Returns the length of a single message's unique key; 0 for a batch. */

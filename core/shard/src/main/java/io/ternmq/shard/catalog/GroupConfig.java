@@ -6,13 +6,10 @@ import java.util.Map;
 /**
  * A consumer group's configuration.
  *
- * @param consumeEnabled whether messages are delivered to the group
- * @param broadcastEnabled whether members may consume in broadcast mode
  * @param ordered whether the group is declared to consume in order
  * @param retryQueues number of queues in the retry topic; at least 1
  * @param retryMax maximum retries before a message is dead-lettered; 0 or more
  * @param notifyMembers whether members are notified immediately of membership changes
- * @param retryPolicy the delay before each retry
  */
 public record GroupConfig(
         String name,
@@ -39,7 +36,6 @@ public record GroupConfig(
         attributes = Map.copyOf(attributes);
     }
 
-    /** Returns the default configuration for a group. */
     public static GroupConfig of(String name) {
         return new GroupConfig(name, true, true, false, 1, RETRY_MAX_DEFAULT, true, Map.of(), RetryPolicy.CLASSIC);
     }

@@ -47,7 +47,6 @@ public sealed interface RetryPolicy {
      * Exponential backoff.
      *
      * @param initialMs the delay before the first retry
-     * @param maxMs the maximum delay
      * @param multiplier 1 or more
      */
     record Exponential(long initialMs, long maxMs, long multiplier) implements RetryPolicy {

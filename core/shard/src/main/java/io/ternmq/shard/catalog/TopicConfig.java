@@ -12,7 +12,6 @@ import java.util.Map;
  * @param writeQueues number of queues that producers write; 1 to {@value #QUEUES_MAX}
  * @param permission {@link Permission} bits
  * @param ordered whether the topic was declared globally ordered; only stored and reported to clients
- * @param attributes declared attributes by name, without a leading '+'
  */
 public record TopicConfig(
         String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
@@ -37,7 +36,6 @@ public record TopicConfig(
         return new TopicConfig(name, queues, queues, Permission.READ | Permission.WRITE, false, Map.of());
     }
 
-    /** Returns whether retention keeps the latest message per key. */
     public boolean isCompacted() {
         return CleanupPolicy.of(attributes) == CleanupPolicy.COMPACTION;
     }

@@ -96,7 +96,6 @@ public final class QueueClaim {
         }
     }
 
-    /** Returns whether the queue is owned by lease consumers. */
     public boolean isLeased() {
         return owner().leased;
     }
@@ -114,7 +113,6 @@ public final class QueueClaim {
 
     // ---------------------------------------------------------------- shard thread
 
-    /** Assigns the queue to the member. */
     public void assign(Connection member, long nowMs) {
         owner.set(new Owner(false, member, nowMs + lockMs));
     }

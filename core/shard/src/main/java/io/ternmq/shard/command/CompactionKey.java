@@ -27,7 +27,6 @@ public final class CompactionKey {
         return KeyHash.of(":" + queueNo, key);
     }
 
-    /** Returns a copy of the hashes with one appended. */
     public static long[] with(long[] keyHashes, long added) {
         long[] all = Arrays.copyOf(keyHashes, keyHashes.length + 1);
         all[keyHashes.length] = added;

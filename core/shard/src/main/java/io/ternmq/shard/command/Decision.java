@@ -32,7 +32,6 @@ public interface Decision {
     /** Returns the batch's time in epoch milliseconds. Never decreases. */
     long nowMs();
 
-    /** Returns the size limits of one command. */
     CommandLimits limits();
 
     long nextOffset(int queueNo);
@@ -59,7 +58,6 @@ public interface Decision {
      */
     boolean hasSpace(long bytes);
 
-    /** Returns the name of the storage, for disk-full errors. */
     String storageName();
 
     /** @throws RejectedException if there is no {@link #hasSpace space} for that many bytes */

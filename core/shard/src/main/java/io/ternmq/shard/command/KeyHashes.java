@@ -32,7 +32,6 @@ public final class KeyHashes {
     private long topicSeed;
     private @Nullable String seededTopic;
 
-    /** Starts a new message of the given topic. */
     public KeyHashes begin(String topic) {
         count = 0;
         if (!topic.equals(seededTopic)) {
@@ -66,7 +65,6 @@ public final class KeyHashes {
         return found;
     }
 
-    /** Returns a copy of the collected hashes. */
     public long[] toArray() {
         if (count == 1) {
             return new long[] {hashes[0]};
@@ -88,7 +86,6 @@ public final class KeyHashes {
         return toArray();
     }
 
-    /** Returns the {@link KeyHash#topicSeed} of the current message's topic. */
     public long topicSeed() {
         return topicSeed;
     }

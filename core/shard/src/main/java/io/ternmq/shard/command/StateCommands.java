@@ -165,7 +165,6 @@ public final class StateCommands {
         });
     }
 
-    /** Counts pending timers by topic. */
     public static Command countTimers(Outcome<Map<String, Long>> outcome) {
         return StateCommand.read(outcome, d -> d.state().timers().pendingCounts());
     }

@@ -73,7 +73,6 @@ public final class RetriedSends {
         return new RetriedSendRule(this, rule, sender, hashes);
     }
 
-    /** Records how long a batch took to commit. */
     public void committed(long tookNanos) {
         boolean wasLate = isLate;
         isLate = tookNanos >= LATE_NANOS;

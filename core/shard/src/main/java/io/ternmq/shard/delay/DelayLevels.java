@@ -17,7 +17,6 @@ public final class DelayLevels {
 
     private DelayLevels() {}
 
-    /** Returns the delay of a level from 1 to {@link #LEVEL_MAX}. */
     public static long delayMs(int level) {
         return MILLIS[level];
     }

@@ -20,7 +20,6 @@ public final class DelayRule {
         }
     }
 
-    /** Adds the destination and the delay level to the properties. */
     public static void delay(Map<String, String> properties, String topic, int queueId, int level) {
         properties.put(PropertyNames.DELAY_LEVEL, Integer.toString(level));
         properties.put(PropertyNames.REAL_TOPIC, topic);

@@ -64,7 +64,6 @@ public final class Deadlines {
             return nextNumber > NUMBER_MAX;
         }
 
-        /** Returns the timer id. */
         long add(Timed timed, long deadlineMs) {
             int timer = nextNumber++;
             timers.put(timer, new Timer(timed, deadlineMs, timer));

@@ -109,7 +109,6 @@ public final class Waiters {
         return abandoned.size();
     }
 
-    /** Returns the estimated heap size of all waiting requests. */
     public long heapBytes() {
         return heapBytes;
     }

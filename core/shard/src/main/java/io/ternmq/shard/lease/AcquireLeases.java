@@ -29,7 +29,6 @@ public abstract class AcquireLeases extends LeasePoll {
             @Nullable Renewal renewal,
             @Nullable String attemptId,
             @Nullable HostAddress holder) {
-        /** Creates options without renewal, attempt id or address. */
         public Options(int countMax, int bytesMax, long invisibleMs) {
             this(countMax, bytesMax, invisibleMs, null, null, null);
         }
@@ -41,7 +40,6 @@ public abstract class AcquireLeases extends LeasePoll {
     private long leasedBytes;
     private List<LeasedMessages> leased = List.of();
 
-    /** @param leases the leases of the target shard */
     protected AcquireLeases(Leases leases, Request request, Options options) {
         super(leases, request);
         this.options = options;
@@ -56,7 +54,6 @@ public abstract class AcquireLeases extends LeasePoll {
         return leased;
     }
 
-    /** Returns the total size of the leased records. */
     public final long leasedBytes() {
         return leasedBytes;
     }

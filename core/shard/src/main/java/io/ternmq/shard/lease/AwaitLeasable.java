@@ -4,7 +4,6 @@ import io.ternmq.shard.command.Decision;
 
 /** Waits until a topic has a message that the group could receive, without receiving it. */
 public abstract class AwaitLeasable extends LeasePoll {
-    /** @param leases the leases of the target shard */
     protected AwaitLeasable(Leases leases, Request request) {
         super(leases, request);
     }

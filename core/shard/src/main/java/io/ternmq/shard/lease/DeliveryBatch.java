@@ -97,7 +97,6 @@ final class DeliveryBatch {
         return byQueue.computeIfAbsent(queue, key -> new OfQueue(key, new ArrayList<>(), new ArrayList<>()));
     }
 
-    /** Records that the search stopped early. */
     void markIncomplete() {
         hasMore = true;
     }

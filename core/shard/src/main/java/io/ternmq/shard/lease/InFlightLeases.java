@@ -88,7 +88,6 @@ final class InFlightLeases {
         return all;
     }
 
-    /** Forgets all messages. */
     void clear() {
         singles.clear();
         ranges.clear();

@@ -15,7 +15,6 @@ final class KeyChains {
 
     private final Long2ObjectHashMap<Deque<MessageLease>> byKey = new Long2ObjectHashMap<>();
 
-    /** Appends a message to its key's chain. */
     void add(MessageLease messageLease, long key) {
         messageLease.setOrderingKey(key);
         byKey.computeIfAbsent(key, k -> new ArrayDeque<>(2)).addLast(messageLease);

@@ -19,7 +19,6 @@ final class LaneStore {
 
     private final Set<LaneKey> changed = new LinkedHashSet<>();
 
-    /** Records that the lane opened or ended. */
     void changed(LaneKey lane) {
         changed.add(lane);
     }
@@ -42,7 +41,6 @@ final class LaneStore {
         changed.clear();
     }
 
-    /** Passes each persisted lane to the action. */
     static void forEach(Settings settings, Consumer<LaneKey> action) {
         settings.forEach((key, value) -> {
             String[] names = key.key().split(String.valueOf(SEPARATOR), 3);

@@ -52,7 +52,6 @@ final class Lanes {
         return topics != null && (topics.containsKey(topic) || Names.isRetryTopic(topic));
     }
 
-    /** Returns whether the lane has consumers of the topic in the group. */
     boolean isAlive(String group, String topic, String lane) {
         Map<String, Map<String, Lane>> topics = groups.get(group);
         return topics != null && topics.getOrDefault(topic, Map.of()).containsKey(lane);
@@ -115,7 +114,6 @@ final class Lanes {
         });
     }
 
-    /** Returns whether there are changes to persist. */
     boolean isChanged() {
         return !store.isEmpty();
     }

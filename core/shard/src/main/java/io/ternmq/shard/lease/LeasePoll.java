@@ -19,8 +19,6 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
     /**
      * The request parameters.
      *
-     * @param group an existing group
-     * @param topic an existing topic
      * @param queueId a queue of the topic, or {@link #ANY_QUEUE}
      * @param fromLatest whether a group without an offset starts at the last message instead of the first; applies
      *     only if the queue's first message was deleted or is not recent

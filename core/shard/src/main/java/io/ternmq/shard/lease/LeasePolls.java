@@ -37,7 +37,6 @@ final class LeasePolls {
         this.selector = selector;
     }
 
-    /** Stops all further delivery. */
     void stop() {
         stopped = true;
     }
@@ -55,7 +54,6 @@ final class LeasePolls {
         hasUncommittedAppends = false;
     }
 
-    /** Returns whether {@link #serve} has work to do. */
     boolean hasWork() {
         return !signalled.isEmpty() || !expired.isEmpty();
     }
@@ -216,7 +214,6 @@ final class LeasePolls {
         expired.add(wait);
     }
 
-    /** Removes and returns all waiting requests. */
     List<Command> drainAll() {
         List<Command> all = new ArrayList<>(expired);
         expired.clear();

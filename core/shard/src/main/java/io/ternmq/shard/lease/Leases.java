@@ -250,12 +250,10 @@ public final class Leases {
         });
     }
 
-    /** Counts the in-flight messages of all groups. */
     public Command countInFlight(Outcome<Integer> outcome) {
         return StateCommand.read(outcome, d -> inFlight.count());
     }
 
-    /** Counts a group's waiting requests on a topic. */
     public Command countWaiting(String group, String topic, Outcome<Integer> outcome) {
         return StateCommand.read(outcome, d -> {
             TopicLeases known = topics.get(group, topic);
@@ -307,7 +305,6 @@ public final class Leases {
         return count + failedMessages.decide(nowMs, executor);
     }
 
-    /** Removes and returns all waiting requests. */
     public List<Command> drainWaiting() {
         return waits.drainAll();
     }
@@ -320,7 +317,6 @@ public final class Leases {
         return deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS;
     }
 
-    /** Returns whether there are changes to persist. */
     public boolean isChanged() {
         return !changed.isEmpty() || lanes.isChanged();
     }
@@ -330,7 +326,6 @@ public final class Leases {
         topics.forEachQueue(QueueLeases::end);
     }
 
-    /** Submits commands that persist the changes. */
     public void persist(Consumer<Command> executor) {
         if (lanes.isChanged()) {
             executor.accept(new InternalCommand(decision -> {
@@ -366,12 +361,10 @@ public final class Leases {
         }
     }
 
-    /** Returns the estimated heap size of leased queues and in-flight messages. */
     public long heapBytes() {
         return topics.heapBytes();
     }
 
-    /** Returns the estimated heap size of waiting requests. */
     public long waitingBytes() {
         return waits.waitingBytes();
     }

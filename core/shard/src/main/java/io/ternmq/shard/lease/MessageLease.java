@@ -77,7 +77,6 @@ final class MessageLease implements Deadlines.Timed {
         return failure;
     }
 
-    /** Returns the delivery count. */
     int attempts() {
         return attempts;
     }
@@ -121,7 +120,6 @@ final class MessageLease implements Deadlines.Timed {
         enter(State.HELD, newDeadlineMs, queue.topic().deadlines());
     }
 
-    /** Returns a snapshot for operators. */
     LeaseSnapshot view() {
         LeaseSnapshot.Status status = switch (state) {
             case HELD -> LeaseSnapshot.Status.HELD;
@@ -139,7 +137,6 @@ final class MessageLease implements Deadlines.Timed {
         enter(State.DELAYED, newDeadlineMs, deadlines);
     }
 
-    /** Raises the retry limit for this message, possibly above the group's. */
     void raiseRetryMax(int newRetryMax) {
         retryMax = Math.max(retryMax, newRetryMax);
     }
@@ -186,7 +183,6 @@ final class MessageLease implements Deadlines.Timed {
         dirty = true;
     }
 
-    /** Keeps the canary lane membership of the consumer that holds the lease alive. */
     void heartbeat(long nowMs) {
         if (holder != null) {
             holder.heartbeat(nowMs);
@@ -257,7 +253,6 @@ final class MessageLease implements Deadlines.Timed {
         return persisted;
     }
 
-    /** Returns whether the lease has unpersisted changes. */
     boolean isDirty() {
         return dirty;
     }

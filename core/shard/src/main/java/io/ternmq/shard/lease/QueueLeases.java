@@ -79,7 +79,6 @@ final class QueueLeases implements LeasedQueue {
         return lastRequestMs;
     }
 
-    /** Returns whether a consumer is processing any of the messages. */
     boolean isBeingProcessed(long nowMs) {
         return open.all().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
     }
@@ -188,7 +187,6 @@ final class QueueLeases implements LeasedQueue {
 
     // ---------------------------------------------------------------- new messages
 
-    /** Returns whether one more message may be in flight. */
     boolean hasCapacity() {
         return open.size() < IN_FLIGHT_MAX && topic.inFlight().hasCapacity(topic);
     }
@@ -213,7 +211,6 @@ final class QueueLeases implements LeasedQueue {
         nextOffset = firstOffset + count;
     }
 
-    /** Returns whether new messages may be leased in ranges. */
     boolean allowsRanges() {
         return chains == null && nextOffset >= restoredEndOffset;
     }
@@ -377,7 +374,6 @@ final class QueueLeases implements LeasedQueue {
         return topic.isPrioritized() && open.size() <= IN_FLIGHT_MAX / 2;
     }
 
-    /** Dead-letters a message at its consumer's request. */
     void deadLetter(MessageLease messageLease, String failure) {
         messageLease.setFailure(failure);
         exhaust(messageLease);
@@ -439,7 +435,6 @@ final class QueueLeases implements LeasedQueue {
         return chains;
     }
 
-    /** Switches the queue to ordered delivery. */
     KeyChains beginOrder(RoutingReader routingReader) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
@@ -454,7 +449,6 @@ final class QueueLeases implements LeasedQueue {
 
     // ---------------------------------------------------------------- persistence
 
-    /** Marks the queue as having unpersisted changes. */
     void markDirty() {
         if (!changed) {
             changed = true;
@@ -462,7 +456,6 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Returns the maximum size of the change record. */
     long recordBytes() {
         return journal.recordBytes(open.size());
     }

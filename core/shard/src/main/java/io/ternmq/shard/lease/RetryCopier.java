@@ -31,7 +31,6 @@ final class RetryCopier {
         COPIED,
         /** The message was deleted by retention, or is corrupt and was reported. */
         GONE,
-        /** The disk is full. */
         NO_ROOM,
         /** The retry properties do not fit into the record. */
         TOO_LARGE
@@ -44,7 +43,6 @@ final class RetryCopier {
         this.log = log;
     }
 
-    /** Copies a message to the dead-letter topic. */
     Result copyToDeadLetters(Failed failed, GroupConfig group, Decision decision) {
         return copy(failed, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
     }
@@ -107,7 +105,6 @@ final class RetryCopier {
         return Result.COPIED;
     }
 
-    /** Returns the total size of all copies so far. */
     long copiedBytes() {
         return copiedBytes;
     }

@@ -92,7 +92,6 @@ final class TopicLeases {
         queueCount--;
     }
 
-    /** Returns the number of queues with lease state. */
     int queueCount() {
         return queueCount;
     }
@@ -165,12 +164,10 @@ final class TopicLeases {
         signalled = false;
     }
 
-    /** Returns whether canary lanes affect delivery from this topic. */
     boolean usesLanes() {
         return leases.lanes().isUsed(group, name);
     }
 
-    /** Returns whether the canary lane has consumers of the topic. */
     boolean isAlive(String topic, String lane) {
         return leases.lanes().isAlive(group, topic, lane);
     }

@@ -11,7 +11,6 @@ import java.util.List;
  *     this is instead the negated lease deadline, or 0 if no deadline was recorded
  */
 public record InFlightMessage(long offset, int attempts, long visibleMs) {
-    /** The encoded size. */
     public static final int BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     public static InFlightMessage held(long offset, int attempts, long untilMs) {

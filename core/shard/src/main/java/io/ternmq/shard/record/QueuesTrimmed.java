@@ -13,7 +13,6 @@ public record QueuesTrimmed(String topic, List<First> queues) implements Control
         queues = List.copyOf(queues);
     }
 
-    /** A queue's new first offset. */
     public record First(int queueId, long offset) {}
 
     @Override

@@ -146,18 +146,15 @@ public final class Expiry {
         return totals;
     }
 
-    /** Returns whether {@link #decide} has something to do. */
     public boolean isDue(long nowMs) {
         return nowMs >= nextMs
                 || (seenVersion != state.topics().retentionVersion() && survey == null && peerCheck == null);
     }
 
-    /** Makes the next survey due at once. */
     public void surveyNow() {
         nextMs = 0;
     }
 
-    /** Suspends expiry until the given time. */
     public void postpone(long untilMs) {
         seenVersion = state.topics().retentionVersion();
         nextMs = untilMs;

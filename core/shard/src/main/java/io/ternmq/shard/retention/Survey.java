@@ -81,7 +81,6 @@ final class Survey {
         return otherBytes;
     }
 
-    /** Runs one step. */
     void work() {
         for (int i = 0; i < STEP_COUNT && !done; i++) {
             if (nextTopic < topics.size()) {

@@ -56,7 +56,6 @@ public final class SendBackCopier {
      *
      * @param destination the retry or dead-letter topic, which must exist before the append
      * @param topic the topic to append to: {@code destination} or the schedule topic
-     * @param queueId the queue of {@code topic}
      * @param message the copy, in its own buffer
      * @param rule the append rule, which redirects a timed copy to the timer topic
      */
@@ -65,8 +64,6 @@ public final class SendBackCopier {
     /**
      * Copies a message that a group member failed to process. If the retry properties do not fit into the record, the
      * message is retried without delay and is still dead-lettered after its last attempt.
-     *
-     * @param nowMs the shard time
      */
     public Copy copy(MessageRecord record, GroupConfig group, Options options, long nowMs) {
         RetryRule.Destination decided =
@@ -129,7 +126,6 @@ public final class SendBackCopier {
      *
      * @param reconsumeTimes the group's delivery count, including this delivery
      * @param retryMax the retry limit, if higher than the group's
-     * @param nowMs the shard time
      * @throws MalformedMessageException if the retry properties do not fit into the record
      */
     public Copy retry(
@@ -147,9 +143,7 @@ public final class SendBackCopier {
     /**
      * Copies a message for the group's dead-letter topic, adding its origin if the properties fit.
      *
-     * @param reconsumeTimes the retry count
      * @param failure the last consumer's reason, or empty
-     * @param nowMs the shard time
      */
     public EncodedMessage deadLetter(
             MessageRecord record, GroupConfig group, int reconsumeTimes, String failure, long nowMs) {
@@ -175,7 +169,6 @@ public final class SendBackCopier {
         properties.remove(PropertyNames.DELAY_LEVEL);
     }
 
-    /** Replaces any earlier failure reason. */
     private static void setFailure(Map<String, String> properties, String failure, long nowMs) {
         properties.remove(PropertyNames.FAILURE);
         properties.remove(PropertyNames.FAILURE_MS);

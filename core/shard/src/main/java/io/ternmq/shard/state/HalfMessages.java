@@ -40,7 +40,6 @@ public final class HalfMessages {
     /** Interns group names, which many half messages share. */
     private final Map<String, String> groups = new HashMap<>();
 
-    /** Returns the pending half message with the id, or null. */
     public @Nullable HalfMessage get(long id) {
         return partition(id).get(id);
     }

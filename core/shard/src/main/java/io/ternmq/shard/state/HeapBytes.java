@@ -14,12 +14,8 @@ import org.jspecify.annotations.Nullable;
  * stored values, so the total is the same after a restart.
  */
 public final class HeapBytes {
-    /** A pending transaction. */
     public static final int HALF_MESSAGE = 128;
-
-    /** A deduplication entry. */
     public static final int DEDUPLICATION_ID = 128;
-
     private static final int TOPIC = 350;
 
     /** Wildcard subscription state per application topic, charged when the topic is created. */

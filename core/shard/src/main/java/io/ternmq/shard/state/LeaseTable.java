@@ -63,7 +63,6 @@ public final class LeaseTable {
         groups.forEach((group, queues) -> queues.forEach((queue, row) -> action.accept(row.toState(group, queue))));
     }
 
-    /** Returns the number of in-flight messages of all groups. */
     public long inFlightCount() {
         long count = 0;
         for (Map<String, Map<Queue, Row>> groups : partitions) {

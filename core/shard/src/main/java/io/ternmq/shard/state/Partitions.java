@@ -15,7 +15,6 @@ final class Partitions {
 
     private Partitions() {}
 
-    /** Returns one empty map per partition. */
     static <V> List<Map<String, V>> maps() {
         return Stream.<Map<String, V>>generate(HashMap::new).limit(COUNT).toList();
     }

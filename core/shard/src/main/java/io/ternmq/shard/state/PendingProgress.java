@@ -99,7 +99,6 @@ public final class PendingProgress {
         return claim == null ? 0 : Math.max(0, claim.pulledOffset() - Math.max(0, get(group, topic, queueId)));
     }
 
-    /** Returns the topics on which the group has offsets. */
     public Set<String> topics(String group) {
         Set<String> topics = new HashSet<>(committed.topics(group));
         pending.keySet().stream().filter(key -> key.group.equals(group)).forEach(key -> topics.add(key.topic));
@@ -188,7 +187,6 @@ public final class PendingProgress {
         leased.put(new Key(group, topic, queueId), leases);
     }
 
-    /** Reverts {@link #lease}. */
     public void endLease(String group, String topic, int queueId) {
         leased.remove(new Key(group, topic, queueId));
     }
@@ -202,17 +200,14 @@ public final class PendingProgress {
         return pending.isEmpty();
     }
 
-    /** Returns whether the buffer must be written immediately. */
     public boolean isFull() {
         return pending.size() >= COUNT_MAX;
     }
 
-    /** Asks for offsets and leases to be written in the current batch. */
     public void requestFlush() {
         isFlushRequested = true;
     }
 
-    /** Returns whether {@link #requestFlush} was called since the last call. */
     public boolean takeFlushRequest() {
         boolean requested = isFlushRequested;
         isFlushRequested = false;

@@ -36,7 +36,6 @@ public final class Settings {
         return values.get(key);
     }
 
-    /** Returns whether no more keys can be added. */
     public boolean isFull() {
         return values.size() >= COUNT_MAX || storedBytes >= BYTES_MAX;
     }

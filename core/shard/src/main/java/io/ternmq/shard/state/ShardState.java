@@ -69,7 +69,6 @@ public final class ShardState {
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
 
-    /** @param effects receives the changes that affect the log */
     public ShardState(StateEffects effects) {
         this.effects = effects;
     }

@@ -16,7 +16,6 @@ final class StateDigest {
     private final IntToLongFunction nextOffset;
     private long sum;
 
-    /** @param nextOffset returns a queue's next offset by queue number */
     StateDigest(IntToLongFunction nextOffset) {
         this.nextOffset = nextOffset;
     }

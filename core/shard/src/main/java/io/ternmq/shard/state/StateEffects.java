@@ -5,7 +5,6 @@ public interface StateEffects {
     /** Frees the index blocks of queues deleted by the record at the given position. */
     void dropQueues(int[] queueNos, long position);
 
-    /** Advances the start of the log. */
     void trim(long position);
 
     /** Deletes the messages of a queue before an offset. */

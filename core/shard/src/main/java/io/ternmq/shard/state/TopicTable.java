@@ -54,7 +54,6 @@ public final class TopicTable {
         return liveQueues.toArray();
     }
 
-    /** Returns whether any topic declares a retention of its own. */
     public boolean hasOwnRetention() {
         return ownRetentionCount > 0;
     }

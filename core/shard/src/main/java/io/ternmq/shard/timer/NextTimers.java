@@ -28,7 +28,6 @@ import java.util.TreeSet;
  * if a coarse slot is cascaded into finer slots while it runs.
  */
 public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
-    /** The maximum number of results per query. */
     public static final int COUNT_MAX = 1_000;
 
     /** The read limit per query; the result is incomplete once it is reached. */

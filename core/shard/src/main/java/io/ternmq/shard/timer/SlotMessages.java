@@ -9,7 +9,6 @@ import io.ternmq.protocol.message.RecordSink;
 
 /** Reads messages from timer slots. Shard thread only. */
 final class SlotMessages {
-    /** The message limit per command. */
     static final int COUNT_MAX = 64;
 
     /** The byte limit per command; ignored for the first message. */

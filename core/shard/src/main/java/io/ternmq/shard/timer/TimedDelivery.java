@@ -84,7 +84,6 @@ public final class TimedDelivery implements Relocator {
         }
     }
 
-    /** Updates a slot's occupancy after its timers were moved. */
     public void applied(ControlRecord record) {
         if (record instanceof TimersMoved moved) {
             moved(moved.slot());
@@ -123,7 +122,6 @@ public final class TimedDelivery implements Relocator {
         return count;
     }
 
-    /** Returns whether there is disk space for the largest command. */
     private boolean hasSpace() {
         return log.hasSpace(2L * SlotMessages.BYTES_MAX + log.recordBytesMax(), true);
     }

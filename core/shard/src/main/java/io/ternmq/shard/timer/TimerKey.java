@@ -9,7 +9,6 @@ import java.util.Objects;
 /**
  * Identifies a timer to its producer.
  *
- * @param topic the destination topic
  * @param uniqueKey assigned by the producer; empty if there is none
  * @param dueMs in epoch milliseconds
  */
@@ -43,7 +42,6 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
         return ((tagHash ^ otherTagHash) & HASH_MASK) == 0;
     }
 
-    /** Returns the millisecond within the second. */
     static int millisOf(int tagHash) {
         return tagHash >>> HASH_BITS;
     }

@@ -12,7 +12,6 @@ public final class TimerRule {
     /** The maximum delay: ten years. */
     public static final long DELAY_MS_MAX = TimeUnit.DAYS.toMillis(3_653);
 
-    /** The message has no delivery time. */
     public static final long NOT_TIMED = Long.MIN_VALUE;
 
     private TimerRule() {}
@@ -59,7 +58,6 @@ public final class TimerRule {
         return Math.max(0, value);
     }
 
-    /** Adds the due time and destination to the properties. */
     public static void addDestination(Map<String, String> properties, String topic, int queueId, long dueMs) {
         properties.put(PropertyNames.TIMER_OUT_MS, Long.toString(dueMs));
         properties.put(PropertyNames.REAL_TOPIC, topic);

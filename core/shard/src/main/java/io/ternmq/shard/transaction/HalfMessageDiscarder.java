@@ -35,12 +35,10 @@ final class HalfMessageDiscarder {
         this.copier = copier;
     }
 
-    /** Returns whether there is disk space for a command's control records. */
     boolean hasSpace() {
         return log.hasSpace(Decision.RECORDS_BYTES, true);
     }
 
-    /** Resets the byte count for a new command. */
     void begin() {
         copiedBytes = 0;
     }

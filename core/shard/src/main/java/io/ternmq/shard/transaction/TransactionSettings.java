@@ -4,8 +4,6 @@ package io.ternmq.shard.transaction;
  * Transaction settings; all values are 1 or more.
  *
  * @param timeoutMs a half message's age at its first check, unless the message requests a later first check
- * @param checkIntervalMs the interval between checks
- * @param checksMax the maximum number of checks
  * @param undecidedMax the maximum number of pending half messages
  */
 public record TransactionSettings(long timeoutMs, long checkIntervalMs, int checksMax, int undecidedMax) {

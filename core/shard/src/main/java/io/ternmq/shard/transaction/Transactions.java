@@ -24,10 +24,7 @@ public final class Transactions {
     private volatile int undecidedMax;
     private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
 
-    /**
-     * @param lost notified of half messages that are no longer readable
-     * @param startedMs the startup time, in epoch milliseconds
-     */
+    /** @param startedMs the startup time, in epoch milliseconds */
     public Transactions(
             TransactionSettings settings,
             CommitLog log,

@@ -7,7 +7,6 @@ package io.ternmq.mqtt.connection;
  * @param isBridge whether the client is another broker, which gets the original RETAIN flags and none of its own
  *     messages
  * @param packetBytesMax the client's Maximum Packet Size
- * @param wantsReasons the Request Problem Information flag
  * @param topicAliasesMax the client's Topic Alias Maximum
  */
 record ClientOptions(int level, boolean isBridge, long packetBytesMax, boolean wantsReasons, int topicAliasesMax) {

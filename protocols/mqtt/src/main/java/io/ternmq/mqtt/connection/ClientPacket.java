@@ -42,10 +42,8 @@ sealed interface ClientPacket {
     /** SUBSCRIBE. Its filters are not validated yet. */
     record Subscribe(int packetId, List<SubscriptionRequest> requests) implements ClientPacket {}
 
-    /** UNSUBSCRIBE. */
     record Unsubscribe(int packetId, List<String> filters) implements ClientPacket {}
 
-    /** PINGREQ. */
     record Ping() implements ClientPacket {}
 
     /** DISCONNECT, with its optional Session Expiry Interval. */

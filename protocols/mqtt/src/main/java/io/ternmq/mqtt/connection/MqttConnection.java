@@ -163,7 +163,6 @@ final class MqttConnection implements SessionConnection {
         options = newOptions;
     }
 
-    /** Records that the client counts toward the connection limit. */
     void markAdmitted() {
         isAdmitted = true;
     }
@@ -204,7 +203,6 @@ final class MqttConnection implements SessionConnection {
         return will;
     }
 
-    /** Attaches the new or resumed session. */
     void attach(MqttSession newSession) {
         session = newSession;
         membership.renew(newSession);
@@ -298,7 +296,6 @@ final class MqttConnection implements SessionConnection {
         return isEnded || isSuspended;
     }
 
-    /** Returns whether packet processing is paused. */
     boolean isPaused() {
         return isSuspended || isThrottled || (writer.hasTooManyUnreadReplies() && channel.isActive());
     }
@@ -531,7 +528,6 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Discards the Will Message, for a normal disconnect. */
     void discardWill() {
         if (will != null) {
             LastWill discarded = will;

@@ -208,7 +208,6 @@ public final class MqttConnections {
         return requests.bytes() + moreBytes <= memory.budget().reservedBytes(MemoryUse.REQUESTS) / 2;
     }
 
-    /** Records that a packet is waiting for memory. */
     void requestWaits() {
         requestsWait = true;
     }

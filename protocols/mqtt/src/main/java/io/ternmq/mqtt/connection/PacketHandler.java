@@ -17,8 +17,6 @@ final class PacketHandler {
     }
 
     /**
-     * Handles one packet.
-     *
      * @param heapBytes the memory admitted for the request, charged until the response
      * @throws PacketRejection after which the connection must be closed
      */

@@ -69,7 +69,6 @@ record PacketInput(ByteBuf bytes) {
         return copy(bytes.readableBytes(), "payload");
     }
 
-    /** Consumes the given number of bytes, and returns an input for them. */
     PacketInput part(int length, String field) {
         return new PacketInput(require(length, field).readSlice(length));
     }

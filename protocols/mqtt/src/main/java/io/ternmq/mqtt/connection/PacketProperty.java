@@ -46,7 +46,6 @@ enum PacketProperty {
         return id;
     }
 
-    /** Returns the name for error messages. */
     String label() {
         return label;
     }

@@ -62,7 +62,6 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
-    /** Appends the MQTT handler to a new connection's pipeline. */
     public static void addTo(Channel channel, MqttConnections connections) {
         channel.pipeline().addLast(new PacketReader(connections, channel));
     }
@@ -96,7 +95,6 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         client.writabilityChanged();
     }
 
-    /** Returns whether packets are being handled now. */
     boolean isReading() {
         return isReading;
     }

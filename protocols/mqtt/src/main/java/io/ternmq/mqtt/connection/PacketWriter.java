@@ -68,7 +68,6 @@ final class PacketWriter {
         this.usual = channel.config().getWriteBufferWaterMark();
     }
 
-    /** Returns whether another PUBLISH may be written now. */
     boolean isReady() {
         return partial == null && !isClosed && channel.isActive() && channel.isWritable();
     }

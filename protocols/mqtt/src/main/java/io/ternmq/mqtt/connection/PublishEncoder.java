@@ -7,9 +7,7 @@ import io.ternmq.mqtt.session.MqttDelivery;
 
 /** Encodes a PUBLISH packet up to its payload, which all subscribers share (MQTT 5, section 3.3). */
 final class PublishEncoder {
-    /** The size of the Topic Alias property. */
     static final int ALIAS_BYTES = 1 + Short.BYTES;
-
     private static final int DIGIT_BITS = 7;
     private static final int DIGIT_MASK = 0x7F;
     private static final int CONTINUES = 0x80;

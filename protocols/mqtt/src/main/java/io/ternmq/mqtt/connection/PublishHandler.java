@@ -46,8 +46,6 @@ final class PublishHandler {
     }
 
     /**
-     * Handles a PUBLISH.
-     *
      * @param heapBytes charged until the message is stored
      * @throws PacketRejection after which the connection must be closed
      */

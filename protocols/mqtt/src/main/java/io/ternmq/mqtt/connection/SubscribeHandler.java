@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Handles SUBSCRIBE and UNSUBSCRIBE. */
 final class SubscribeHandler {
     private final MqttConnections connections;
     private final MqttConnection client;

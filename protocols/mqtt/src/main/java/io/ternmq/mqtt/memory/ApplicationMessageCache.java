@@ -70,11 +70,7 @@ public final class ApplicationMessageCache {
         }
     }
 
-    /**
-     * Creates the cache.
-     *
-     * @param bytesMax the capacity for unpinned messages; the newest one is kept regardless of size
-     */
+    /** @param bytesMax the capacity for unpinned messages; the newest one is kept regardless of size */
     public ApplicationMessageCache(PubSub pubSub, DeliveryMemory memory, long bytesMax) {
         MemoryAccount account = pubSub.memory();
         this.pubSub = pubSub;

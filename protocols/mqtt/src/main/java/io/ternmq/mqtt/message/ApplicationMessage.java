@@ -46,7 +46,6 @@ public final class ApplicationMessage implements TailedMessage {
         return envelope == other.envelope;
     }
 
-    /** Returns the MQTT topic name. */
     public String topic() {
         return envelope.topic;
     }
@@ -70,7 +69,6 @@ public final class ApplicationMessage implements TailedMessage {
         return envelope.publisher == null ? "" : envelope.publisher;
     }
 
-    /** Returns whether the given client published this message. */
     public boolean isPublishedBy(String clientId) {
         return clientId.equals(envelope.publisher);
     }

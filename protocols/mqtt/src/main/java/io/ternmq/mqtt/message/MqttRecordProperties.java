@@ -23,7 +23,6 @@ final class MqttRecordProperties {
     static final String PREFIX = "MQTT_";
     /** The publisher's QoS; absent for 0. */
     static final String QOS = PREFIX + "QOS";
-    /** The publisher's client id. */
     static final String CLIENT = PREFIX + "CLIENT";
     /** Present if the RETAIN flag was set. */
     static final String RETAIN = PREFIX + "RETAIN";

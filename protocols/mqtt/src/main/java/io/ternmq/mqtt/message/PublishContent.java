@@ -14,8 +14,6 @@ import java.util.Map;
  * @param topic the MQTT topic name, validated with {@link TopicName#validate}
  * @param payload must not be modified afterwards
  * @param qos 0 to 2
- * @param isRetained the RETAIN flag
- * @param properties the MQTT 5 properties
  * @param delayMs how long after it is stored the message reaches its topic
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
@@ -28,7 +26,6 @@ public record PublishContent(
     /** A name is stored up to three times, with up to three bytes per character. */
     private static final int STORED_BYTES_PER_CHAR = 9;
 
-    /** Returns the same message for another topic and delay. */
     public PublishContent to(String newTopic, long newDelayMs) {
         return new PublishContent(newTopic, payload, qos, isRetained, properties, newDelayMs);
     }
@@ -42,7 +39,6 @@ public record PublishContent(
         return qos <= 1 && !isRetained && delayMs == 0 && properties.isEmpty();
     }
 
-    /** Returns the estimated heap size. */
     public long heapBytes() {
         return OBJECT_BYTES + (long) payload.length + (long) Character.BYTES * topic.length() + properties.heapBytes();
     }
@@ -122,7 +118,6 @@ public record PublishContent(
      * Returns the properties of the message's log record.
      *
      * @param target the broker topic and tag that the MQTT topic name maps to
-     * @param clientId the publisher
      */
     public Map<String, String> recordProperties(TopicName target, String clientId) {
         Map<String, String> stored = new LinkedHashMap<>();

@@ -27,7 +27,6 @@ public record PublishProperties(
 
     private static final int PROPERTY_HEAP_BYTES = 128;
 
-    /** Returns whether the text may be a Response Topic. */
     public static boolean isResponseTopic(String text) {
         return text.indexOf('+') < 0 && text.indexOf('#') < 0;
     }

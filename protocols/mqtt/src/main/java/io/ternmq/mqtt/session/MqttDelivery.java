@@ -61,8 +61,6 @@ public final class MqttDelivery {
     }
 
     /**
-     * Creates a delivery.
-     *
      * @param topicId see {@link TopicIds}
      * @param qos 0 to 2
      * @param retained the RETAIN flag that the client sees

@@ -30,8 +30,6 @@ public final class MqttSession {
     private int pendingRequests;
 
     /**
-     * Creates the session.
-     *
      * @param owner the {@linkplain Principal#identity() identity} of its user; empty without a login
      * @param expiryS the Session Expiry Interval in seconds
      * @param sessionQueue its queue; null unless the session is persistent
@@ -78,7 +76,6 @@ public final class MqttSession {
         return outbox == null ? null : outbox.peer();
     }
 
-    /** Returns whether this is the session's current connection. */
     public boolean isAttachedTo(SessionConnection connection) {
         return connection() == connection;
     }
@@ -88,7 +85,6 @@ public final class MqttSession {
         pendingConnects++;
     }
 
-    /** Called once the CONNECT has succeeded or failed. */
     void endConnect() {
         pendingConnects--;
     }
@@ -155,7 +151,6 @@ public final class MqttSession {
         closeOutbox();
     }
 
-    /** Sets the Session Expiry Interval in seconds. */
     void expireAfter(long newExpiryS) {
         expiryS = newExpiryS;
     }
@@ -188,7 +183,6 @@ public final class MqttSession {
         return subscribers;
     }
 
-    /** Returns whether it has a non-shared subscription. */
     public boolean hasPlainSubscription() {
         return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
     }
@@ -234,7 +228,6 @@ public final class MqttSession {
         }
     }
 
-    /** Renews its membership in the groups of its shared subscriptions. */
     public void renewMemberships() {
         sharedMembers.values().forEach(SharedSubscriptionMember::renewMembership);
     }
@@ -305,19 +298,16 @@ public final class MqttSession {
         }
     }
 
-    /** Returns whether in-memory deliveries are still to be sent. */
     boolean hasWaiting() {
         return outbox != null && outbox.hasWaiting();
     }
 
-    /** Sends as much as the client accepts. */
     public void pump() {
         if (outbox != null) {
             outbox.pump();
         }
     }
 
-    /** Returns the bytes charged for queued and unacknowledged deliveries. */
     public long deliveryBytes() {
         return outbox == null ? 0 : outbox.chargedBytes();
     }

@@ -66,8 +66,6 @@ final class MqttSessionStore {
      * A subscription and its MQTT options.
      *
      * @param qos the maximum QoS, 0 to 2
-     * @param isNoLocal the No Local option
-     * @param isRetainAsPublished the Retain As Published option
      * @param identifier the Subscription Identifier; 0 for none
      */
     record Options(String filter, int qos, boolean isNoLocal, boolean isRetainAsPublished, int identifier) {

@@ -169,12 +169,8 @@ public final class MqttSessions {
     /**
      * The parameters of a CONNECT.
      *
-     * @param clientId the client id
-     * @param user the authenticated user
-     * @param isCleanStart the Clean Start flag
      * @param expiryS the Session Expiry Interval in seconds; 0 for a non-persistent session
      * @param inFlightMax the client's Receive Maximum
-     * @param peer the client's connection
      */
     public record ConnectRequest(
             String clientId,
@@ -184,12 +180,7 @@ public final class MqttSessions {
             int inFlightMax,
             SessionConnection peer) {}
 
-    /**
-     * The result of a CONNECT.
-     *
-     * @param session the client's session
-     * @param sessionPresent the Session Present flag
-     */
+    /** The result of a CONNECT. */
     public record ConnectResult(MqttSession session, boolean sessionPresent) {}
 
     public long expirySMax() {
@@ -395,7 +386,6 @@ public final class MqttSessions {
         }
     }
 
-    /** Returns whether the session has not ended. */
     boolean isActive(MqttSession session) {
         return sessions.get(session.clientId()) == session;
     }
@@ -581,7 +571,6 @@ public final class MqttSessions {
                 retained().count());
     }
 
-    /** Returns the number of sessions, connected or offline. */
     public int count() {
         return (int) (sessions.size() + parked.count());
     }

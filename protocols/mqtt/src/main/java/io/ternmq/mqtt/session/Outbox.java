@@ -75,8 +75,6 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     /**
-     * Creates the outbox.
-     *
      * @param inFlightMax the client's Receive Maximum
      * @param sessionQueue the session's queue; null unless the session is persistent
      */

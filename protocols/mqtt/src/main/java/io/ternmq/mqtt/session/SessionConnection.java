@@ -8,7 +8,6 @@ public interface SessionConnection {
     /** Returns the client's principal with its current permissions. */
     Principal principal();
 
-    /** Returns the client id. */
     String id();
 
     String remoteAddress();
@@ -24,7 +23,6 @@ public interface SessionConnection {
      *
      * @param message the delivery's message, just returned by the cache
      * @param packetId 0 for QoS 0
-     * @param isDuplicate the DUP flag
      * @return false if the message has expired or exceeds the client's Maximum Packet Size
      */
     boolean publish(MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs);
@@ -40,11 +38,8 @@ public interface SessionConnection {
     void end(CloseReason reason);
 
     enum CloseReason {
-        /** Another connection with the same client id took over the session. */
         TAKEN_OVER,
-        /** Too many messages are queued for the client. */
         TOO_SLOW,
-        /** An administrator has deleted the session. */
         DELETED
     }
 }

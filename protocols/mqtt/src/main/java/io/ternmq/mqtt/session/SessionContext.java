@@ -12,14 +12,8 @@ import io.ternmq.protocol.request.RejectedException;
 /**
  * The services shared by all sessions.
  *
- * @param pubSub the services of the node
  * @param messaging serves shared subscriptions
- * @param limits the session limits
- * @param store persists sessions
- * @param memory accounts for the memory held for subscribers
- * @param cache holds the messages being delivered
  * @param topicIds detects messages of deleted topics
- * @param warnings logs rejections
  */
 record SessionContext(
         PubSub pubSub,

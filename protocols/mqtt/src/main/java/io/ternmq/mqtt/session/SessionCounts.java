@@ -6,6 +6,5 @@ package io.ternmq.mqtt.session;
  * @param sessions connected or offline
  * @param expired the offline sessions that have expired since this node became the leader
  * @param subscriptions of all sessions, including the shared ones
- * @param retained the retained messages
  */
 public record SessionCounts(long sessions, long expired, long subscriptions, long sharedSubscriptions, long retained) {}

@@ -7,8 +7,6 @@ package io.ternmq.mqtt.session;
  * @param messagesMax the maximum messages queued for an offline client; the oldest are dropped beyond it
  * @param subscriptionsMax the maximum filters per session
  * @param filterCharsMax the characters in all filters of a session, which must fit into one shard command
- * @param sessionsMax the maximum number of persistent sessions
- * @param retainedMax the maximum number of retained messages
  * @param memoryBytesMax the capacity of the delivery cache; the memory budget may lower it
  * @param residentBytesMax the heap that offline sessions may use before they move to disk, and the same amount for
  *     retained messages; {@link #BY_BUDGET} to follow the memory budget

@@ -277,7 +277,6 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         }
     }
 
-    /** Marks a message as acknowledged. */
     void done(long offset) {
         flight = flight.done(offset);
         isDirty = true;

@@ -5,9 +5,6 @@ package io.ternmq.mqtt.session;
  *
  * @param filter a valid topic filter
  * @param qos the maximum QoS, 0 to 2
- * @param isNoLocal the No Local option
- * @param isRetainAsPublished the Retain As Published option
- * @param retainHandling the Retain Handling option
  * @param identifier the Subscription Identifier; 0 for none
  */
 public record SubscriptionRequest(
@@ -19,9 +16,7 @@ public record SubscriptionRequest(
         int identifier) {
     /** When retained messages are sent to a subscriber. */
     public enum RetainHandling {
-        /** On every SUBSCRIBE. */
         ALWAYS,
-        /** Only if the subscription is new. */
         WHEN_NEW,
         NEVER
     }

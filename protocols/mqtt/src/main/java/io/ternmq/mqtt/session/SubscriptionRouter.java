@@ -51,7 +51,6 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         this.subscriptions = subscriptions;
     }
 
-    /** A message reference to append to a session's queue. */
     private record QueuedReference(MqttSession session, MqttDelivery delivery, ApplicationMessage message) {}
 
     /** A message reference for parked sessions, with the keys of their filters. */

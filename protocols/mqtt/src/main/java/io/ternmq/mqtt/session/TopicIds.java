@@ -20,11 +20,7 @@ final class TopicIds {
     private final TopicMapping mapping;
     private final int legacyMax;
 
-    /**
-     * Creates the lookup.
-     *
-     * @param legacyMax the highest topic id that existed at the upgrade from a version that stored no topic ids
-     */
+    /** @param legacyMax the highest topic id that existed at the upgrade from a version that stored no topic ids */
     TopicIds(TopicDirectory topics, TopicMapping mapping, int legacyMax) {
         this.mapping = mapping;
         this.topics = topics;

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A trie of topic filters. Matching time depends on the topic's depth, not on the number of filters. Not thread-safe.
- *
- * @param <T> the subscription type
  */
 public final class FilterTree<T> {
     private static final int NODE_BYTES = 110;
@@ -113,7 +111,6 @@ public final class FilterTree<T> {
         return root.children.isEmpty();
     }
 
-    /** Passes each subscription whose filter matches the topic to the consumer. */
     public void match(String topic, Consumer<T> found) {
         if (isEmpty()) {
             return;

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the consumer group, {@code NAME|FILTER}; each slash is replaced by {@code |}, and other illegal
  *     characters are percent-encoded
- * @param filter the topic filter
  */
 public record SharedFilter(String group, TopicFilter filter) {
     public static final String PREFIX = "$share/";
@@ -45,7 +44,6 @@ public record SharedFilter(String group, TopicFilter filter) {
                         + " a first rule such as jobs/#=jobs keeps a first level together)";
     }
 
-    /** Returns the topic that the group consumes. */
     public String topic(TopicMapping mapping) {
         return mapping.sharedTopic(filter);
     }
