@@ -176,22 +176,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     private <T> T onLoop(long timeoutS, Consumer<Callback<T>> step) {
         var result = new CompletableFuture<T>();
-        Callback<T> callback = new Callback<>() {
-            @Override
-            public void onSuccess(T value) {
-                result.complete(value);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                result.completeExceptionally(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                onRejected(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
-            }
-        };
+        Callback<T> callback = Callback.of(result::complete, result::completeExceptionally);
         // A closing shard waits for its admin calls, so a call must stop waiting once the loop has stopped.
         GenericFutureListener<Future<Object>> stopped = end -> callback.onUnknown("MQTT has stopped on this node");
         loop.terminationFuture().addListener(stopped);

@@ -14,8 +14,6 @@ import io.ternmq.broker.member.Pollers;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,23 +127,9 @@ public final class Members implements MemberAdmin {
     @Override
     public void setMode(String group, String topic, Mode mode, int shared) {
         CompletableFuture<String> stored = new CompletableFuture<>();
+        Callback<String> callback = Callback.of(stored::complete, stored::completeExceptionally);
         new Assignments(shard.broker(), rules)
-                .set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, new Callback<>() {
-                    @Override
-                    public void onSuccess(String value) {
-                        stored.complete(value);
-                    }
-
-                    @Override
-                    public void onRejected(RejectedException rejection) {
-                        stored.completeExceptionally(rejection);
-                    }
-
-                    @Override
-                    public void onUnknown(String detail) {
-                        stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
-                    }
-                });
+                .set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, callback);
         ShardAccess.await(stored);
     }
 }

@@ -109,10 +109,10 @@ public final class Assignments {
             throw new RejectedException(ErrorCode.NOT_PERMITTED, "topic: " + topic + " (expected: no retry topic)");
         }
         if (broker.catalog().topic(topic) == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + topic + "' does not exist");
+            throw RejectedException.unknownTopic(topic);
         }
         if (rules.find(group) == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + group + "' does not exist");
+            throw RejectedException.unknownGroup(group);
         }
         boolean byLease = mode.equals(RequestMode.POP);
         if (!byLease && !mode.equals(RequestMode.PULL)) {

@@ -34,7 +34,7 @@ public final class ConsumerRules {
             throw RejectedException.overBudget(broker.memory(), MemoryUse.METADATA);
         }
         if (group == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + name + "' does not exist");
+            throw RejectedException.unknownGroup(name);
         }
         if (!group.consumeEnabled()) {
             throw new RejectedException(ErrorCode.NOT_PERMITTED, "the group '" + name + "' may not consume");
@@ -53,7 +53,7 @@ public final class ConsumerRules {
     public Topic topic(String name) {
         Topic topic = broker.shard().catalog().topic(name);
         if (topic == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+            throw RejectedException.unknownTopic(name);
         }
         if (!Permission.isReadable(topic.config().permission())) {
             throw new RejectedException(ErrorCode.NOT_PERMITTED, "the topic '" + name + "' is not readable");

@@ -108,7 +108,7 @@ public final class Offsets {
     private int queueNo(String name, int queueId) {
         Topic topic = shard.catalog().topic(name);
         if (topic == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+            throw RejectedException.unknownTopic(name);
         }
         if (!topic.hasQueue(queueId)) {
             throw new RejectedException(

@@ -138,7 +138,7 @@ public final class ProduceService {
             throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage()));
         }
         if (config == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+            throw RejectedException.unknownTopic(name);
         }
         return config;
     }

@@ -36,7 +36,7 @@ public final class RecallService {
         try {
             client.principal().requireSend(topic);
             if (shard.catalog().topic(topic) == null) {
-                throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + topic + "' does not exist");
+                throw RejectedException.unknownTopic(topic);
             }
             recall(client, key(topic, handle), callback);
         } catch (RejectedException e) {

@@ -46,8 +46,7 @@ public final class SendBackService {
         principal.requireReceive(request.group());
         GroupConfig group = shard.catalog().group(request.group());
         if (group == null) {
-            callback.onRejected(new RejectedException(
-                    ErrorCode.UNKNOWN_GROUP, "the group '" + request.group() + "' does not exist"));
+            callback.onRejected(RejectedException.unknownGroup(request.group()));
         } else if (!broker.readers()
                 .submit(
                         client.replies(),
@@ -107,7 +106,7 @@ public final class SendBackService {
     private Command append(SendBackCopier.Copy copy, Outcome<Integer> outcome) {
         Topic topic = shard.catalog().topic(copy.topic());
         if (topic == null || !topic.hasQueue(copy.queueId())) {
-            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + copy.topic() + "' does not exist");
+            throw RejectedException.unknownTopic(copy.topic());
         }
         return new AppendCommand(copy.rule(), topic.queueNo(copy.queueId()), copy.message()) {
             @Override

@@ -231,7 +231,7 @@ public final class ShardSession {
             String group, String clientId, List<TopicPartition> wanted, Callback<List<TopicPartition>> callback) {
         client.principal().requireReceive(group);
         if (services.rules.find(group) == null) {
-            throw new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + group + "' does not exist");
+            throw RejectedException.unknownGroup(group);
         }
         services.broker.locking().lock(client, group, clientId, existing(wanted), callback.after(locked -> {
             if (locked.full() && locked.queues().isEmpty()) {

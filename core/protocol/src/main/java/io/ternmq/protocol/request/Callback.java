@@ -17,6 +17,30 @@ public interface Callback<T> {
     void onUnknown(String detail);
 
     /**
+     * Returns a callback for a caller that treats both kinds of failure alike.
+     *
+     * @param failed receives an unknown outcome as {@link ErrorCode#OUTCOME_UNKNOWN}
+     */
+    static <T> Callback<T> of(Consumer<T> succeeded, Consumer<RejectedException> failed) {
+        return new Callback<>() {
+            @Override
+            public void onSuccess(T result) {
+                succeeded.accept(result);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                failed.accept(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                failed.accept(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
+            }
+        };
+    }
+
+    /**
      * Returns a callback for an intermediate step of this request. If that step is rejected or its outcome is unknown,
      * the returned callback forwards that to this callback.
      *

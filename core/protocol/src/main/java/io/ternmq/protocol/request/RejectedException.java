@@ -21,6 +21,14 @@ public final class RejectedException extends RuntimeException {
         return new RejectedException(ErrorCode.BUSY, "the server is busy, try again later");
     }
 
+    public static RejectedException unknownTopic(String name) {
+        return new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+    }
+
+    public static RejectedException unknownGroup(String name) {
+        return new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + name + "' does not exist");
+    }
+
     /** Logs and returns the rejection of a request that exceeds the memory budget. */
     public static RejectedException overBudget(MemoryAccount memory, MemoryUse use) {
         return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use));
@@ -36,7 +44,6 @@ public final class RejectedException extends RuntimeException {
 
     /** Converts this rejection to the admin interface's exception. */
     public AdminException toAdminException() {
-
         return new AdminException(
                 AdminException.Kind.valueOf(errorCode.kind().name()),
                 errorCode.name().toLowerCase(Locale.ROOT).replace('_', '-'),

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 final class SubscribeHandler {
@@ -39,45 +40,27 @@ final class SubscribeHandler {
             }
         }
         List<String> sysRetained = sysFiltersForRetained(session, accepted);
-        connections.subscribing().subscribe(session, accepted, new Callback<>() {
-            @Override
-            public void onSuccess(List<String> rejections) {
-                int next = 0;
-                for (int i = 0; i < codes.size(); i++) {
-                    String rejection = codes.get(i) < ReasonCode.UNSPECIFIED ? rejections.get(next++) : "";
-                    if (!rejection.isEmpty()) {
-                        codes.set(i, ReasonCode.QUOTA_EXCEEDED);
-                        text[0] = rejection;
-                    }
+        connections.subscribing().subscribe(session, accepted, orDisconnect(rejections -> {
+            int next = 0;
+            for (int i = 0; i < codes.size(); i++) {
+                String rejection = codes.get(i) < ReasonCode.UNSPECIFIED ? rejections.get(next++) : "";
+                if (!rejection.isEmpty()) {
+                    codes.set(i, ReasonCode.QUOTA_EXCEEDED);
+                    text[0] = rejection;
                 }
-                if (!text[0].isEmpty()) {
-                    connections.warn(
-                            "filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", text[0]);
-                }
-                client.presence().renew(session);
-                client.reply(
-                        Packets.filterResults(client.options(), PacketType.SUBACK, packet.packetId(), codes, text[0]));
-                if (accepted.stream().anyMatch(each -> SysTopics.covers(each.filter()))) {
-                    connections.sys().update(client, session.systemSubscriptions());
-                    connections.sys().sendRetained(client, sysRetained);
-                }
-                session.pump();
-                client.resume();
             }
-
-            /**
-             * Disconnects, because the client's and the server's view of the subscriptions would otherwise diverge.
-             */
-            @Override
-            public void onRejected(RejectedException why) {
-                client.end(why);
+            if (!text[0].isEmpty()) {
+                connections.warn("filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", text[0]);
             }
-
-            @Override
-            public void onUnknown(String detail) {
-                client.close();
+            client.presence().renew(session);
+            client.reply(Packets.filterResults(client.options(), PacketType.SUBACK, packet.packetId(), codes, text[0]));
+            if (accepted.stream().anyMatch(each -> SysTopics.covers(each.filter()))) {
+                connections.sys().update(client, session.systemSubscriptions());
+                connections.sys().sendRetained(client, sysRetained);
             }
-        });
+            session.pump();
+            client.resume();
+        }));
     }
 
     /**
@@ -180,19 +163,25 @@ final class SubscribeHandler {
     }
 
     void unsubscribe(MqttSession session, ClientPacket.Unsubscribe packet) {
-        connections.subscribing().unsubscribe(session, packet.filters(), new Callback<>() {
+        connections.subscribing().unsubscribe(session, packet.filters(), orDisconnect(existed -> {
+            List<Integer> codes = existed.stream()
+                    .map(each -> each ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION)
+                    .toList();
+            if (packet.filters().stream().anyMatch(SysTopics::covers)) {
+                connections.sys().update(client, session.systemSubscriptions());
+            }
+            client.presence().renew(session);
+            client.reply(Packets.filterResults(client.options(), PacketType.UNSUBACK, packet.packetId(), codes, ""));
+            client.resume();
+        }));
+    }
+
+    /** A failure disconnects, because the client's and the server's view of the subscriptions would diverge. */
+    private <T> Callback<T> orDisconnect(Consumer<T> succeeded) {
+        return new Callback<>() {
             @Override
-            public void onSuccess(List<Boolean> existed) {
-                List<Integer> codes = existed.stream()
-                        .map(each -> each ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION)
-                        .toList();
-                if (packet.filters().stream().anyMatch(SysTopics::covers)) {
-                    connections.sys().update(client, session.systemSubscriptions());
-                }
-                client.presence().renew(session);
-                client.reply(
-                        Packets.filterResults(client.options(), PacketType.UNSUBACK, packet.packetId(), codes, ""));
-                client.resume();
+            public void onSuccess(T result) {
+                succeeded.accept(result);
             }
 
             @Override
@@ -204,6 +193,6 @@ final class SubscribeHandler {
             public void onUnknown(String detail) {
                 client.close();
             }
-        });
+        };
     }
 }

@@ -11,7 +11,6 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -269,25 +268,12 @@ final class Wills {
         will.isPublishing = true;
         will.attempts++;
         PublishService.Sender sender = new PublishService.Sender(will.clientId, null, user, will.address);
-        connections.publishing().publish(sender, content, 0, new Callback<>() {
-            @Override
-            public void onSuccess(Boolean stored) {
-                discard(will);
+        connections.publishing().publish(sender, content, 0, Callback.of(stored -> discard(will), failure -> {
+            switch (failure.errorCode().kind()) {
+                case BUSY, READ_ONLY, UNAVAILABLE -> retry(will, failure.detail());
+                default -> drop(will, failure.detail());
             }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                switch (rejection.errorCode().kind()) {
-                    case BUSY, READ_ONLY, UNAVAILABLE -> retry(will, rejection.detail());
-                    default -> drop(will, rejection.detail());
-                }
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                retry(will, detail);
-            }
-        });
+        }));
     }
 
     /** Abandons the will if the client has reconnected, because it would contradict the client's later messages. */
@@ -343,24 +329,10 @@ final class Wills {
         } else {
             batch.putForClient(ROW_PREFIX + clientId, text);
         }
-        pubSub.state().store(batch, new Callback<>() {
-            @Override
-            public void onSuccess(AtomicBatch stored) {
-                done.accept(null);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                unsaved.add(clientId);
-                done.accept(rejection.detail());
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                unsaved.add(clientId);
-                done.accept(detail);
-            }
-        });
+        pubSub.state().store(batch, Callback.of(stored -> done.accept(null), failure -> {
+            unsaved.add(clientId);
+            done.accept(failure.detail());
+        }));
     }
 
     /** Publishes the wills that are due. Call once per second. */

@@ -23,6 +23,7 @@ final class MqttRecordProperties {
     static final String PREFIX = "MQTT_";
     /** The publisher's QoS; absent for 0. */
     static final String QOS = PREFIX + "QOS";
+
     static final String CLIENT = PREFIX + "CLIENT";
     /** Present if the RETAIN flag was set. */
     static final String RETAIN = PREFIX + "RETAIN";

@@ -123,27 +123,18 @@ final class DelayedRetained {
     private void read(long end) {
         long begin = readOffset;
         runningCount++;
-        state.offload(reads -> read(reads, begin, end), new Callback<>() {
-            @Override
-            public void onSuccess(DueBatch batch) {
-                runningCount--;
-                due.putAll(batch.messages);
-                readOffset = batch.endOffset;
-                charge.resize(batch.heapBytes);
-                publish();
-            }
+        state.offload(reads -> read(reads, begin, end), Callback.of(this::onRead, failure -> {
+            runningCount = 0;
+            onUnreadable(failure.detail());
+        }));
+    }
 
-            @Override
-            public void onRejected(RejectedException rejection) {
-                onUnknown(rejection.detail());
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                runningCount = 0;
-                onUnreadable(detail);
-            }
-        });
+    private void onRead(DueBatch batch) {
+        runningCount--;
+        due.putAll(batch.messages);
+        readOffset = batch.endOffset;
+        charge.resize(batch.heapBytes);
+        publish();
     }
 
     private void onUnreadable(String problem) {
@@ -189,27 +180,24 @@ final class DelayedRetained {
         runningCount = due.size() + 1;
         for (DueMessage message : List.copyOf(due.values())) {
             String name = message.content.topic();
-            publishing.publish(message.sender, message.content, 0, new Callback<>() {
-                @Override
-                public void onSuccess(Boolean stored) {
-                    due.remove(name);
-                    onCompleted();
-                }
+            publishing.publish(
+                    message.sender,
+                    message.content,
+                    0,
+                    Callback.of(stored -> onPublished(name), failure -> onPublishFailed(name, failure)));
+        }
+        onCompleted();
+    }
 
-                @Override
-                public void onRejected(RejectedException rejection) {
-                    switch (rejection.errorCode().kind()) {
-                        case BUSY, READ_ONLY, UNAVAILABLE -> {}
-                        default -> drop(name, rejection.detail());
-                    }
-                    onCompleted();
-                }
+    private void onPublished(String name) {
+        due.remove(name);
+        onCompleted();
+    }
 
-                @Override
-                public void onUnknown(String detail) {
-                    onCompleted();
-                }
-            });
+    private void onPublishFailed(String name, RejectedException failure) {
+        switch (failure.errorCode().kind()) {
+            case BUSY, READ_ONLY, UNAVAILABLE -> {}
+            default -> drop(name, failure.detail());
         }
         onCompleted();
     }
