@@ -6,6 +6,7 @@ import io.ternmq.compatibility.ServerGroup.Endpoints;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,7 +56,16 @@ final class GrpcContractClient implements ProtocolClient {
 
     @Override
     public void send(Outgoing outgoing) throws Exception {
-        translated(() -> producer().send(message(outgoing)));
+        translated(() -> {
+            while (true) {
+                try {
+                    producer().send(message(outgoing));
+                    return;
+                } catch (ConcurrentModificationException beforeSending) {
+                    // The client's set of topics is not thread-safe, and it reads the set when a route arrives.
+                }
+            }
+        });
     }
 
     private static Message message(Outgoing outgoing) {
