@@ -8,26 +8,30 @@ import org.jspecify.annotations.Nullable;
  * older ones are kept.
  */
 final class CheckpointWriter implements Maintenance.Task {
-    private final CheckpointProducer run;
+    private final CheckpointProducer producer;
     private final Checkpoints checkpoints;
     private final Indexes indexes;
-    private final LogFlusher force;
+    private final LogFlusher flusher;
     private final LogListener listener;
     private @Nullable CheckpointTask task;
     private @Nullable CheckpointOutput output;
 
     CheckpointWriter(
-            CheckpointProducer run, Checkpoints checkpoints, Indexes indexes, LogFlusher force, LogListener listener) {
-        this.run = run;
+            CheckpointProducer producer,
+            Checkpoints checkpoints,
+            Indexes indexes,
+            LogFlusher flusher,
+            LogListener listener) {
+        this.producer = producer;
         this.checkpoints = checkpoints;
         this.indexes = indexes;
-        this.force = force;
+        this.flusher = flusher;
         this.listener = listener;
     }
 
     @Override
     public boolean work(long nowMs) {
-        CheckpointTask current = run.task();
+        CheckpointTask current = producer.task();
         if (current == null || !current.isOpen()) {
             return false;
         }
@@ -61,7 +65,7 @@ final class CheckpointWriter implements Maintenance.Task {
         CheckpointOutput created = checkpoints.create();
         task = current;
         output = created;
-        created.writeHeader(force.logId(), current.replay(), current.startPosition());
+        created.writeHeader(flusher.logId(), current.replay(), current.startPosition());
         return created;
     }
 
@@ -70,8 +74,8 @@ final class CheckpointWriter implements Maintenance.Task {
      * to durable before the checkpoint becomes durable.
      */
     private void finish(CheckpointTask current, CheckpointOutput out) throws IOException {
-        force.fsync();
-        force.fsyncPositionFile();
+        flusher.fsync();
+        flusher.fsyncPositionFile();
         indexes.fsyncFiles();
         out.writeEnd(current.endPosition());
         output = null;

@@ -71,7 +71,7 @@ public final class CommitLog implements AutoCloseable {
     private final Indexes indexes;
     private final EntryBuilder entries;
     private final LogFailureLatch logFailureLatch;
-    private final LogFlusher fsync;
+    private final LogFlusher flusher;
     private final DiskSpaceGuard diskSpaceGuard;
     private final String storageName;
     private final LogDirectory directory;
@@ -121,19 +121,19 @@ public final class CommitLog implements AutoCloseable {
             entries = new EntryBuilder(
                     settings.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES);
             logFailureLatch = new LogFailureLatch(listener);
-            fsync = new LogFlusher(files, flushedPosition, logFailureLatch);
+            flusher = new LogFlusher(files, flushedPosition, logFailureLatch);
             diskSpaceGuard = new DiskSpaceGuard(
                     files, logFailureLatch, () -> indexes.queues().reserveBlocks(), settings, clock, listener);
             corruptionTracker = new CorruptionTracker(listener);
-            EntryLocator entryLocator = new EntryLocator(fsync::logId);
+            EntryLocator entryLocator = new EntryLocator(flusher::logId);
             reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
-            segmentRepairer = new SegmentRepairer(files, entryLocator, fsync, corruptionTracker);
+            segmentRepairer = new SegmentRepairer(files, entryLocator, flusher, corruptionTracker);
             checkpoints = new Checkpoints(directory);
             checkpointProducer = new CheckpointProducer(indexes, state);
             retention = new Retention(files, checkpoints, settings.retention(), entryLocator);
-            backgroundFsync = new BackgroundFsync(fsync);
-            scrubber = new Scrubber(files, fsync, corruptionTracker, settings.scrubBytesPerSecond());
-            checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, fsync, listener);
+            backgroundFsync = new BackgroundFsync(flusher);
+            scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
+            checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
             maintenance = new Maintenance(
                     clock,
                     logFailureLatch,
@@ -194,7 +194,7 @@ public final class CommitLog implements AutoCloseable {
         Recovery.Outcome outcome = recovery.run(settings.newLogId());
         long end = outcome.next().position();
         entries.resume(outcome.logId(), outcome.next());
-        fsync.resume(outcome.logId(), end);
+        flusher.resume(outcome.logId(), end);
         scrubber.resume(outcome.logId(), files.startPosition());
         checkpointProducer.resume(outcome.report().checkpointPosition());
         report = outcome.report();
@@ -344,7 +344,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private boolean settleMoves() {
-        return indexes.queues().applyMoves(Math.min(fsync.flushedPosition(), bounds.committedPosition())) == 0;
+        return indexes.queues().applyMoves(Math.min(flusher.flushedPosition(), bounds.committedPosition())) == 0;
     }
 
     /**
@@ -441,7 +441,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Blocks until everything written is on disk. One fsync covers all writes since the previous one. */
     public void fsync() {
-        fsync.fsync();
+        flusher.fsync();
     }
 
     /**
@@ -449,12 +449,12 @@ public final class CommitLog implements AutoCloseable {
      * {@link #recordFlushedPosition} must follow.
      */
     public void fsyncRecords() {
-        fsync.fsyncRecords();
+        flusher.fsyncRecords();
     }
 
     /** Records the position fsynced by {@link #fsyncRecords} on disk. */
     public void recordFlushedPosition() {
-        fsync.recordPosition();
+        flusher.recordPosition();
     }
 
     /** Requests an fsync of everything written so far on the maintenance thread. Used for asynchronous flush. */
@@ -466,7 +466,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the position up to which the log is known to be fsynced. Thread-safe. */
     public long durablePosition() {
-        return fsync.flushedPosition();
+        return flusher.flushedPosition();
     }
 
     /** Makes everything before the position visible to readers. */
@@ -541,7 +541,7 @@ public final class CommitLog implements AutoCloseable {
             return false;
         }
         if (applier == null) {
-            applier = new ReplicatedEntryApplier(entries, indexes, state, fsync.logId());
+            applier = new ReplicatedEntryApplier(entries, indexes, state, flusher.logId());
         }
         long begin = endPosition();
         try {
@@ -569,7 +569,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the unique id of this log. Thread-safe. */
     public long logId() {
-        return fsync.logId();
+        return flusher.logId();
     }
 
     /** Returns the end of the log; call between batches. Replicas with equal ends have identical logs. */
@@ -881,7 +881,7 @@ public final class CommitLog implements AutoCloseable {
     private void closeFiles() throws IOException {
         awaitExternalReads();
         try (Closeable unlocks = lock;
-                FlushedPositionFile mark = flushedPosition;
+                FlushedPositionFile positionFile = flushedPosition;
                 SegmentFiles segments = files;
                 Indexes index = indexes) {
             checkpointWriter.close();

@@ -52,14 +52,14 @@ final class FlushedPositionFile implements AutoCloseable {
     /** Opens or creates the file and reads it. The position is unknown if neither slot is valid. */
     static FlushedPositionFile open(LogDirectory directory) throws IOException {
         boolean exists = directory.list().contains(NAME);
-        FlushedPositionFile mark =
+        FlushedPositionFile positionFile =
                 new FlushedPositionFile(directory.open(NAME, exists ? OpenMode.WRITE : OpenMode.CREATE), exists);
-        mark.readSlot(0);
-        mark.readSlot(SLOT_DISTANCE);
+        positionFile.readSlot(0);
+        positionFile.readSlot(SLOT_DISTANCE);
         if (!exists) {
             directory.fsync();
         }
-        return mark;
+        return positionFile;
     }
 
     private void readSlot(long at) {

@@ -29,7 +29,7 @@ public final class LogPin implements AutoCloseable {
     private final List<Base> bases = new ArrayList<>();
     private final Map<Long, StorageFile> checkpointFiles = new HashMap<>();
     private long endPosition;
-    private ByteBuffer run = ByteBuffer.allocate(0);
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean isClosed;
 
     /** The positions of a segment. */
@@ -167,7 +167,7 @@ public final class LogPin implements AutoCloseable {
 
     private Run readEntries(long begin, long end, int bytesMax) throws IOException {
         int capacity = Math.max(bytesMax, scan.entry().totalBytes());
-        run = run.capacity() < capacity ? ByteBuffer.allocate(capacity) : run.clear();
+        chunk = chunk.capacity() < capacity ? ByteBuffer.allocate(capacity) : chunk.clear();
         boolean isCorrupt = false;
         long position = begin;
         long lastPosition;
@@ -180,12 +180,12 @@ public final class LogPin implements AutoCloseable {
             }
             lastPosition = position;
             lastChecksum = entry.checksum();
-            entry.buffer().getBytes(entry.index(), run.array(), (int) (position - begin), entry.totalBytes());
+            entry.buffer().getBytes(entry.index(), chunk.array(), (int) (position - begin), entry.totalBytes());
             position += entry.totalBytes();
         } while (position < end
                 && scan.read(position)
                 && position + scan.entry().totalBytes() - begin <= bytesMax);
-        byte[] bytes = Arrays.copyOf(run.array(), (int) (position - begin));
+        byte[] bytes = Arrays.copyOf(chunk.array(), (int) (position - begin));
         return new Run(bytes, isCorrupt, lastPosition, Integer.toUnsignedLong(lastChecksum));
     }
 

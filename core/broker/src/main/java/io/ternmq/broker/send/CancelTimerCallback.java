@@ -15,29 +15,29 @@ import org.jspecify.annotations.Nullable;
  * cancelling message is not stored, but its sender gets a normal send response.
  */
 final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
-    private final ProduceCallback answer;
+    private final ProduceCallback callback;
     private final EncodedMessage message;
     private final int queueId;
 
-    CancelTimerCallback(ProduceCallback answer, EncodedMessage message, int queueId) {
-        this.answer = answer;
+    CancelTimerCallback(ProduceCallback callback, EncodedMessage message, int queueId) {
+        this.callback = callback;
         this.message = message;
         this.queueId = queueId;
     }
 
     @Override
     public void onSuccess(Integer cancelledCount) {
-        answer.onSuccess(this);
+        callback.onSuccess(this);
     }
 
     @Override
     public void onRejected(RejectedException rejection) {
-        answer.onRejected(rejection);
+        callback.onRejected(rejection);
     }
 
     @Override
     public void onUnknown(String detail) {
-        answer.onUnknown(detail);
+        callback.onUnknown(detail);
     }
 
     @Override

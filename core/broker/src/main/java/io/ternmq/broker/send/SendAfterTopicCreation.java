@@ -12,21 +12,21 @@ final class SendAfterTopicCreation implements Callback<Topic> {
     private final ProduceService produceService;
     private final Client client;
     private final ProduceRequest retained;
-    private final ProduceCallback answer;
+    private final ProduceCallback callback;
     private boolean released;
 
     SendAfterTopicCreation(
-            ProduceService produceService, Client client, ProduceRequest retained, ProduceCallback answer) {
+            ProduceService produceService, Client client, ProduceRequest retained, ProduceCallback callback) {
         this.produceService = produceService;
         this.client = client;
         this.retained = retained;
-        this.answer = answer;
+        this.callback = callback;
     }
 
     @Override
     public void onSuccess(Topic created) {
         try {
-            produceService.send(client, retained, answer);
+            produceService.send(client, retained, callback);
         } finally {
             end();
         }
@@ -35,13 +35,13 @@ final class SendAfterTopicCreation implements Callback<Topic> {
     @Override
     public void onRejected(RejectedException rejection) {
         end();
-        answer.onRejected(rejection);
+        callback.onRejected(rejection);
     }
 
     @Override
     public void onUnknown(String detail) {
         end();
-        answer.onUnknown(detail);
+        callback.onUnknown(detail);
     }
 
     private void end() {
