@@ -227,9 +227,9 @@ class ServerAdminTest {
         assertThat(admin.offsets().reset(group, toSecond).partitions())
                 .extracting("from", "to")
                 .containsExactly(tuple(4L, 1L));
-        assertThat(admin.offsets().forceReset(group, toEnd, false).partitions())
-                .extracting("to")
-                .containsExactly(1L);
+        var withoutSkipping = admin.offsets().forceReset(group, toEnd, false);
+        assertThat(withoutSkipping.partitions()).extracting("to").containsExactly(1L);
+        assertThat(withoutSkipping.skipped()).isZero();
         assertRejected(
                 "illegal", "offset: 5", () -> admin.offsets().reset(group, new Target(topic, 0, null, null, 5L)));
         assertRejected(

@@ -37,7 +37,7 @@ public final class OffsetResets implements OffsetAdmin {
 
     @Override
     public Reset forceReset(String group, Target target, boolean maySkip) {
-        return notifyMembers(resetReaders(group, target, maySkip));
+        return notifyMembers(store(plan(group, target, maySkip)));
     }
 
     private Reset notifyMembers(Reset done) {
@@ -54,23 +54,6 @@ public final class OffsetResets implements OffsetAdmin {
         return new InFlight(shard).list(group, countMax);
     }
 
-    /**
-     * Resets a group's offsets durably, even while pull consumers are connected. The caller must notify those
-     * consumers.
-     *
-     * @param maySkip whether offsets may move forward; if false, a partition whose offset would move forward stays
-     *     unchanged
-     */
-    private Reset resetReaders(String group, Target target, boolean maySkip) {
-        Reset plan = preview(group, target);
-        List<PartitionReset> partitions = plan.partitions().stream()
-                .map(reset -> maySkip || reset.from() == null || reset.from() >= reset.to()
-                        ? reset
-                        : new PartitionReset(reset.partition(), reset.from(), reset.from(), reset.broker()))
-                .toList();
-        return store(new Reset(plan.group(), plan.topic(), plan.again(), plan.skipped(), false, partitions));
-    }
-
     @Override
     public void copy(String to, String from, @Nullable String onlyTopic) {
         Consumption consumption = new Consumption(shard);
@@ -85,6 +68,11 @@ public final class OffsetResets implements OffsetAdmin {
 
     @Override
     public Reset preview(String group, Target target) {
+        return plan(group, target, true);
+    }
+
+    /** @param maySkip if false, a committed offset that would move forward stays unchanged */
+    private Reset plan(String group, Target target, boolean maySkip) {
         String name = shard.group(group).name();
         Topic topic = shard.topic(target.topic());
         int[] partitions = shard.partitions(topic, target.partition());
@@ -99,6 +87,9 @@ public final class OffsetResets implements OffsetAdmin {
             long begin = shard.queues().minOffset(queueNo);
             long from = Math.max(committed.get(i), begin);
             long to = offset(queueNo, target);
+            if (!maySkip && committed.get(i) >= 0) {
+                to = Math.min(to, committed.get(i));
+            }
             again += Math.max(0, from - Math.max(to, begin));
             skipped += Math.max(0, to - from);
             resets.add(new PartitionReset(
