@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
@@ -8,6 +9,7 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
+import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;
@@ -47,7 +49,10 @@ class DatabaseRestartTest {
                             .join();
                 }
             }
-            List<String> read = read(mq);
+            // A connection attempt that failed just before the database came back is not repeated at once.
+            List<String> read = await().atMost(Duration.ofMinutes(1))
+                    .ignoreException(UnavailableException.class)
+                    .until(() -> read(mq), ids -> true);
             assertThat(read).doesNotHaveDuplicates().containsAll(stored);
             assertThat(stored).hasSizeGreaterThan(SENDS);
         }

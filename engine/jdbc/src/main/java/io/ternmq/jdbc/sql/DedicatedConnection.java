@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class DedicatedConnection implements SessionConnections {
 
     private static final long LIFETIME_NANOS = Duration.ofMinutes(30).toNanos();
+
+    /** After a failed attempt, work fails for this long with the same error, instead of each making its own attempt. */
     private static final long RECONNECT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
     private final BorrowedConnection.Source source;
