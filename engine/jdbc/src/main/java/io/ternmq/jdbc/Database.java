@@ -8,9 +8,7 @@ import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -70,7 +68,7 @@ record Database(
             newest.checkServer(connection);
             boolean isBehindPooler = PostgresDriver.isBehindPooler(connection);
             if (isBehindPooler) {
-                requireReadCommitted(connection);
+                requireReadCommitted(connection, newest);
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
             borrowedConnection.with(newest);
@@ -78,14 +76,16 @@ record Database(
             int version = schema.prepare(connection, settings.createsSchema());
             hidden = schema.hidden();
             dialect = dialect(product, settings.prefix(), version);
-            needsMultiQueries = dialect.family().equals("mysql") && version == 1;
+            needsMultiQueries = dialect.isMySql() && version == 1;
         }
         BorrowedConnection.Source source = () -> {
             BorrowedConnection borrowedConnection = BorrowedConnection.of(address.connect(needsMultiQueries));
             return (isUnnamed ? borrowedConnection.withUnnamedStatements() : borrowedConnection).with(dialect);
         };
         try (BorrowedConnection borrowedConnection = source.open()) {
-            return new Database(source, isPooled, dialect, timeMs(borrowedConnection.connection(), dialect), hidden);
+            long timeMs = dialect.number(borrowedConnection.connection(), "SELECT $now")
+                    .orElseThrow();
+            return new Database(source, isPooled, dialect, timeMs, hidden);
         }
     }
 
@@ -110,23 +110,13 @@ record Database(
      * session, because the setting would stay on the server connection when the pooler gives that connection to other
      * clients.
      */
-    private static void requireReadCommitted(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW default_transaction_isolation")) {
-            row.next();
-            if (!row.getString(1).equals("read committed")) {
-                throw new UnavailableException("default_transaction_isolation: '" + row.getString(1)
-                        + "' behind a connection pooler (expected: 'read committed' for the queue's user, or a direct"
-                        + " connection)");
-            }
-        }
-    }
-
-    private static long timeMs(Connection connection, Dialect dialect) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(dialect.sql("SELECT $now"))) {
-            row.next();
-            return row.getLong(1);
+    private static void requireReadCommitted(Connection connection, Dialect dialect) throws SQLException {
+        String level = dialect.query(connection, "SHOW default_transaction_isolation", row -> row.getString(1))
+                .get(0);
+        if (!level.equals("read committed")) {
+            throw new UnavailableException(
+                    "default_transaction_isolation: '" + level
+                            + "' behind a connection pooler (expected: 'read committed' for the queue's user, or a direct connection)");
         }
     }
 }

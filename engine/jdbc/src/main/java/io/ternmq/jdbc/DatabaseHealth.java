@@ -5,8 +5,6 @@ import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,38 +59,25 @@ final class DatabaseHealth {
      * Tests whether the database is writable. The update changes nothing, but a read-only database still rejects it.
      */
     private boolean write(Connection connection) throws SQLException {
-        String update = dialect.sql("UPDATE tern_chore SET until = until WHERE name = 'health'");
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-            return statement.executeUpdate() == 0;
-        }
+        return dialect.update(connection, "UPDATE tern_chore SET until = until WHERE name = 'health'") == 0;
     }
 
     private Health inspect(Connection connection) throws SQLException {
         List<String> reasons = new ArrayList<>();
         failures.recent().ifPresent(reasons::add);
-        long lateMs = number(
-                connection,
-                "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
-                        + " WHERE w.half IS NULL AND w.due < $now - " + LATE.toMillis());
+        String late = "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
+                + " WHERE w.half IS NULL AND w.due < $now - " + LATE.toMillis();
+        long lateMs = dialect.number(connection, late).orElse(0L);
         if (lateMs > 0) {
             reasons.add("late: delayed and transactional messages have been due for " + lateMs / 1_000
                     + " s; they are moved by any process that has the queue open, so see its log for the cause");
         }
-        long fullMs =
-                number(connection, "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES);
-        if (fullMs > RETENTION_GRACE.toMillis()) {
+        String full = "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES;
+        if (dialect.number(connection, full).orElse(0L) > RETENTION_GRACE.toMillis()) {
             reasons.add("old messages: not deleted although all log tables are in use; see the logs of the "
                     + "processes that have the queue open");
         }
         reasons.addAll(idleConsumers.run(connection));
         return Health.degradedBy(reasons);
-    }
-
-    /** Returns the first column of the result, or 0 if there is no row. */
-    private long number(Connection connection, String select) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select));
-                ResultSet row = statement.executeQuery()) {
-            return row.next() ? row.getLong(1) : 0;
-        }
     }
 }

@@ -144,12 +144,12 @@ final class JdbcEngine implements Engine {
         this.jdbcTopics = new JdbcTopics(checkpointing, dialect, settings.partitions());
         this.log = new LogTableReader(dialect);
         this.tail = new LogPoller(reading, log, jdbcTopics, this::schedule, nanoTime, settings.poll());
-        this.appender = new Appender(appending, dialect, jdbcTopics, log, wakeups, parts -> tail.wake(), nanoTime);
+        this.appender = new Appender(appending, dialect, jdbcTopics, log, wakeups, tail::wake, nanoTime);
         this.waiting = new WaitingMessages(appending, dialect);
         this.outboxRelay = new OutboxRelay(
-                appending, dialect, databaseClock, parts -> tail.wake(), this::schedule, nanoTime, settings.poll());
+                appending, dialect, databaseClock, tail::wake, this::schedule, nanoTime, settings.poll());
         DeduplicatedSends deduplicated =
-                new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, parts -> tail.wake());
+                new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, tail::wake);
         this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect, jdbcTopics, deduplicated);
         this.sends = new JdbcSends(jdbcTopics, appender, waiting, deduplicated, outboxRelay, databaseClock, clock);
         this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, jdbcTopics, this::schedule);
@@ -180,7 +180,7 @@ final class JdbcEngine implements Engine {
         this.schedules = new DatabaseSchedules(
                 checkpointing, dialect, state, jdbcTopics, outboxRelay, databaseClock, settings.heartbeat());
         every(settings.heartbeat(), schedules::poll);
-        outboxRelay.start();
+        outboxRelay.expect();
         this.adminParts = new AdminParts(
                 this,
                 administering,

@@ -15,8 +15,6 @@ import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -90,19 +88,14 @@ final class JdbcRecalls {
         if (!handle.isReserved()) {
             return CompletableFuture.completedFuture(handle);
         }
-        return session.submit("finding message " + handle.id(), connection -> {
-            try (PreparedStatement statement = connection.prepareStatement(
-                    dialect.sql("SELECT seq FROM tern_waiting WHERE due BETWEEN ? AND ? AND id = ?"))) {
-                statement.setLong(1, handle.dueMs() - CLOCK_DRIFT_MS);
-                statement.setLong(2, handle.dueMs() + CLOCK_DRIFT_MS);
-                statement.setString(3, handle.id());
-                try (ResultSet row = statement.executeQuery()) {
-                    return row.next()
-                            ? new JdbcRecallHandle(row.getLong(1), 0, -1, handle.dueMs(), handle.id())
-                            : handle;
-                }
-            }
-        });
+        String select = "SELECT seq FROM tern_waiting WHERE due BETWEEN ? AND ? AND id = ?";
+        long dueMs = handle.dueMs();
+        return session.submit(
+                "finding message " + handle.id(),
+                connection -> dialect.number(
+                                connection, select, dueMs - CLOCK_DRIFT_MS, dueMs + CLOCK_DRIFT_MS, handle.id())
+                        .map(seq -> new JdbcRecallHandle(seq, 0, -1, dueMs, handle.id()))
+                        .orElse(handle));
     }
 
     private CompletableFuture<RecallResult> recall(String topic, JdbcRecallHandle handle, int attempt) {
@@ -160,7 +153,7 @@ final class JdbcRecalls {
      * caller commits.
      */
     private boolean mayExist(JdbcRecallHandle handle) {
-        return !dialect.family().equals("mysql") || probe(handle) != Row.ABSENT;
+        return !dialect.isMySql() || probe(handle) != Row.ABSENT;
     }
 
     private Row probe(JdbcRecallHandle handle) {
@@ -171,27 +164,17 @@ final class JdbcRecalls {
      * Returns whether the transaction that sent the message is visible to this connection. PostgreSQL hides an
      * uncommitted row even from locking reads, so without this check the message would appear to have been cancelled.
      */
-    private static boolean isSendVisible(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        if (handle.transaction() == 0) {
-            return true;
-        }
-        try (PreparedStatement statement = connection.prepareStatement(
-                "SELECT txid_visible_in_snapshot(?, txid_current_snapshot()) OR txid_current_if_assigned() = ?")) {
-            statement.setLong(1, handle.transaction());
-            statement.setLong(2, handle.transaction());
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() && row.getBoolean(1);
-            }
-        }
+    private boolean isSendVisible(Connection connection, JdbcRecallHandle handle) throws SQLException {
+        String select =
+                "SELECT 1 WHERE txid_visible_in_snapshot(?, txid_current_snapshot()) OR txid_current_if_assigned() = ?";
+        long id = handle.transaction();
+        return id == 0 || dialect.number(connection, select, id, id).isPresent();
     }
 
     private Row probe(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(
-                dialect.sql("SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE NOWAIT"))) {
-            statement.setLong(1, handle.seq());
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? Row.PRESENT : Row.ABSENT;
-            }
+        String select = "SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE NOWAIT";
+        try {
+            return dialect.number(connection, select, handle.seq()).isPresent() ? Row.PRESENT : Row.ABSENT;
         } catch (SQLException e) {
             if (SqlFailures.isLocked(e)) {
                 return Row.LOCKED;
@@ -212,12 +195,8 @@ final class JdbcRecalls {
     }
 
     private boolean delete(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(
-                dialect.sql("DELETE FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL"))) {
-            statement.setLong(1, handle.seq());
-            statement.setString(2, handle.id());
-            return statement.executeUpdate() == 1;
-        }
+        String delete = "DELETE FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL";
+        return dialect.update(connection, delete, handle.seq(), handle.id()) == 1;
     }
 
     /**

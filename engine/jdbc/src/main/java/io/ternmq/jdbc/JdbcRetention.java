@@ -4,14 +4,10 @@ import io.ternmq.TernMQException;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +66,7 @@ final class JdbcRetention {
     /** The queue of topics with their own retention that this round has not finished yet. */
     private final Deque<Integer> pendingTopics = new ArrayDeque<>();
 
-    private record LogRow(long number, long beganMs) {}
+    private record LogRow(long number, long beganMs, long ageMs) {}
 
     /**
      * @param process the id of this process
@@ -131,7 +127,7 @@ final class JdbcRetention {
     }
 
     private boolean acquireLease(Connection connection) throws SQLException {
-        return update(
+        return dialect.update(
                         connection,
                         "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS
                                 + " WHERE name IN ('keep', ?) AND until <= $now",
@@ -142,33 +138,22 @@ final class JdbcRetention {
 
     boolean enforce(Connection connection) throws SQLException {
         isUnfinished = false;
-        List<LogRow> logs = new ArrayList<>();
-        long nowMs = 0;
-        try (PreparedStatement statement = connection.prepareStatement(
-                        dialect.sql("SELECT number, began, $now FROM tern_logs ORDER BY number"));
-                ResultSet rows = statement.executeQuery()) {
-            while (rows.next()) {
-                logs.add(new LogRow(rows.getLong(1), rows.getLong(2)));
-                nowMs = rows.getLong(3);
-            }
-        }
+        List<LogRow> logs = dialect.query(
+                connection,
+                "SELECT number, began, $now FROM tern_logs ORDER BY number",
+                row -> new LogRow(row.getLong(1), row.getLong(2), row.getLong(3) - row.getLong(2)));
         LogRow newest = logs.get(logs.size() - 1);
-        if (nowMs - newest.beganMs() >= retentionMs / TABLES_PER_RETENTION && logs.size() < Dialect.LOG_TABLES) {
-            newest = new LogRow(newest.number() + 1, nowMs);
-            update(
-                    connection,
-                    dialect.insertIgnore("INSERT INTO tern_logs (number, began) VALUES (?, ?)"),
-                    newest.number(),
-                    newest.beganMs());
+        if (newest.ageMs() >= retentionMs / TABLES_PER_RETENTION && logs.size() < Dialect.LOG_TABLES) {
+            newest = new LogRow(newest.number() + 1, newest.beganMs() + newest.ageMs(), 0);
+            String insert = "INSERT INTO tern_logs (number, began) VALUES (?, ?)";
+            dialect.insertIfAbsent(connection, insert, newest.number(), newest.beganMs());
             logs.add(newest);
         }
-        for (LogRow each :
-                // all old logs are checked, because a partition that was created during a rollover may still write to
-                // one
-                logs.subList(0, logs.size() - 1)) {
-            int unused = dialect.rollOver(connection, each.number(), newest.number());
+        // All old logs are checked, because a partition that was created during a rollover may still write to one.
+        for (LogRow each : logs.subList(0, logs.size() - 1)) {
+            dialect.rollOver(connection, each.number(), newest.number());
         }
-        if (logs.size() > 1 && nowMs - logs.get(1).beganMs() > retentionMs) {
+        if (logs.size() > 1 && logs.get(1).ageMs() > retentionMs) {
             empty(connection, logs.get(0).number());
         }
         if (nanoTime.getAsLong() - nextCleanupNanos >= 0) {
@@ -183,7 +168,7 @@ final class JdbcRetention {
     private void empty(Connection connection, long number) throws SQLException {
         Set<Integer> kept = topics.beforeEmptying(connection, number);
         String entry = number + ":[0-9]+ ?";
-        update(
+        dialect.update(
                 connection,
                 "UPDATE tern_part SET earlier = regexp_replace(earlier, ?, '') WHERE earlier LIKE ?",
                 "^" + entry,
@@ -192,7 +177,7 @@ final class JdbcRetention {
         if (isUnfinished) {
             return;
         }
-        update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
+        dialect.update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
         LOG.info(
                 "Retention emptied log table {}: its messages were older than {}",
                 number,
@@ -200,9 +185,9 @@ final class JdbcRetention {
     }
 
     private void cleanUp(Connection connection) throws SQLException {
-        update(connection, "DELETE FROM tern_process WHERE until < $now - ?", DEAD_PROCESS_MS);
+        dialect.update(connection, "DELETE FROM tern_process WHERE until < $now - ?", DEAD_PROCESS_MS);
         if (dialect.appendsCheckpoints()) {
-            update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
+            dialect.update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
         }
         if (dialect.version() >= 3) {
             dialect.deleteUnlocked(connection, "tern_sent", List.of("high", "low"), "until < (SELECT $now)");
@@ -213,12 +198,13 @@ final class JdbcRetention {
                 Dialect.ONCE_KEY,
                 "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
-        dialect.deleteUnlocked( // the markers of redriven and rescheduled messages, which use pseudo group ids
+        // the markers of redriven and rescheduled messages, which use pseudo group ids
+        dialect.deleteUnlocked(
                 connection,
                 "tern_once",
                 Dialect.ONCE_KEY,
                 "grp <= 0 AND since < $now - " + 2 * retentionMs + " AND NOT " + TopicExpiry.mayBePinned("tern_once"));
-        update(
+        dialect.update(
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_answered.grp AND c.part = tern_answered.part AND c.done > tern_answered.pos)");
@@ -228,9 +214,5 @@ final class JdbcRetention {
                 List.of("seq"),
                 "due < $now - " + DEDUP_RETENTION_MS
                         + " AND NOT EXISTS (SELECT 1 FROM tern_part p WHERE p.id = tern_waiting.part)");
-    }
-
-    private int update(Connection connection, String text, Object... values) throws SQLException {
-        return Statements.update(connection, dialect.sql(text), values);
     }
 }

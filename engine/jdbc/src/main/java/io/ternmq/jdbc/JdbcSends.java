@@ -177,7 +177,7 @@ final class JdbcSends {
 
     private SendReceipt insert(Connection connection, JdbcPartition part, String id, NewMessage row, long delayMs) {
         if (delayMs <= 0) {
-            waiting.join(connection, part.id(), 0, row);
+            waiting.join(connection, part.id(), row);
             return new SendReceipt(id, part.partition(), -1, Optional.empty());
         }
         long dueMs = databaseClock.nowMs() + delayMs;

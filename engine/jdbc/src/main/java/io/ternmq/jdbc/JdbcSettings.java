@@ -69,7 +69,7 @@ record JdbcSettings(
      * TRUNCATE makes a running {@code mysqldump --single-transaction} fail.
      */
     boolean truncates(Dialect dialect) {
-        return truncate.orElse(dialect.family().equals("postgresql"));
+        return truncate.orElse(!dialect.isMySql());
     }
 
     private static boolean isTruncate(String method) {

@@ -2,11 +2,11 @@ package io.ternmq.jdbc;
 
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class LogTable {
      * @param kept the ids of the partitions whose rows stay
      */
     boolean empty(Connection connection, long number, Set<Integer> kept) throws SQLException {
-        String table = "tern_log_" + number % Dialect.LOG_TABLES;
+        String table = Dialect.logTable(number);
         if (number != deletingLog) {
             if (truncates && kept.isEmpty() && truncate(connection, table)) {
                 return true;
@@ -76,7 +76,7 @@ final class LogTable {
                         "Deleting old messages row by row, which is slow, because the database user may "
                                 + "not truncate the table {} (expected: the {} privilege): {}",
                         dialect.sql(table),
-                        dialect.family().equals("mysql") ? "DROP" : "TRUNCATE",
+                        dialect.isMySql() ? "DROP" : "TRUNCATE",
                         e.getMessage());
             }
         }
@@ -93,13 +93,8 @@ final class LogTable {
                 next = find(connection, table, resumeAt);
                 continue;
             }
-            String delete = dialect.sql("DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?");
-            try (PreparedStatement statement = connection.prepareStatement(delete)) {
-                statement.setInt(1, next.part());
-                statement.setLong(2, next.pos());
-                statement.setLong(3, next.pos() + ROWS);
-                statement.executeUpdate();
-            }
+            String delete = "DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?";
+            dialect.update(connection, delete, next.part(), next.pos(), next.pos() + ROWS);
             resumeAt = new RowKey(next.part(), next.pos() + ROWS);
             if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {
                 return false;
@@ -110,27 +105,13 @@ final class LogTable {
     }
 
     private @Nullable RowKey find(Connection connection, String table, RowKey from) throws SQLException {
-        RowKey same = first(
-                connection,
-                "SELECT part, pos FROM " + table + " WHERE part = ? AND pos >= ? ORDER BY part, pos LIMIT 1",
-                from.part(),
-                from.pos());
-        return same != null
-                ? same
-                : first(
-                        connection,
-                        "SELECT part, pos FROM " + table + " WHERE part > ? ORDER BY part, pos LIMIT 1",
-                        from.part());
-    }
-
-    private @Nullable RowKey first(Connection connection, String select, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select))) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? new RowKey(row.getInt(1), row.getLong(2)) : null;
-            }
-        }
+        String select = "SELECT part, pos FROM " + table + " WHERE %s ORDER BY part, pos LIMIT 1";
+        Statements.RowReader<RowKey> key = row -> new RowKey(row.getInt(1), row.getLong(2));
+        Optional<RowKey> same =
+                dialect.first(connection, select.formatted("part = ? AND pos >= ?"), key, from.part(), from.pos());
+        return same.isPresent()
+                ? same.get()
+                : dialect.first(connection, select.formatted("part > ?"), key, from.part())
+                        .orElse(null);
     }
 }

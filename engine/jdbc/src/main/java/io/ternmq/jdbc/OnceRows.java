@@ -5,8 +5,6 @@ import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
@@ -31,21 +29,12 @@ final class OnceRows {
         int colon = first.indexOf(':');
         int part = Integer.parseInt(first.substring(0, colon));
         long pos = Long.parseLong(first.substring(colon + 1));
+        String insert = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
         try {
             return !isBelowCommittedOffset(connection, message.group(), part, pos)
-                    && insert(connection, message.group(), part, pos);
+                    && dialect.insertIfAbsent(connection, insert, message.group(), part, pos);
         } catch (SQLException e) {
             throw SqlFailures.of("recording a message as processed", e);
-        }
-    }
-
-    private boolean insert(Connection connection, int group, int part, long pos) throws SQLException {
-        String insert = dialect.insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, pos);
-            return statement.executeUpdate() == 1;
         }
     }
 
@@ -54,13 +43,7 @@ final class OnceRows {
      * purged, yet a process that was paused for hours may still try to handle the message.
      */
     private boolean isBelowCommittedOffset(Connection connection, int group, int part, long pos) throws SQLException {
-        String select = dialect.sql("SELECT done FROM tern_claim WHERE grp = ? AND part = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() && row.getLong(1) > pos;
-            }
-        }
+        String select = "SELECT done FROM tern_claim WHERE grp = ? AND part = ?";
+        return dialect.number(connection, select, group, part).orElse(0L) > pos;
     }
 }

@@ -11,11 +11,11 @@ import io.ternmq.jdbc.retention.ExpiredRows;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,8 +44,8 @@ class DatabaseTopicRetentionTest {
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "own_").set("beat", "1s").open();
-                Session opened =
-                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                Session opened = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             session = opened;
             TOPICS.forEach(topic -> mq.admin().putTopic(topic, 1));
             mq.admin().putTopic("forever", 1, Map.of("retention.time", "forever"));
@@ -88,7 +88,7 @@ class DatabaseTopicRetentionTest {
 
             String marks = "INSERT INTO tern_once (grp, part, pos, since) SELECT 0, p.id, 0, 0 FROM tern_part p"
                     + " JOIN tern_topic t ON t.id = p.topic WHERE t.name IN ('plain', 'forever')";
-            session.submit("marking as redriven", connection -> Statements.update(connection, dialect.sql(marks)))
+            session.submit("marking as redriven", connection -> dialect.update(connection, marks))
                     .join();
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 enforce(retention);
@@ -99,10 +99,10 @@ class DatabaseTopicRetentionTest {
 
             mq.admin().purgeTopic("forever");
             try (Session other =
-                    new Session("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                    Sessions.dedicated("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
                 other.submit("taking a turn", connection -> {
-                            String expire = dialect.sql("UPDATE tern_chore SET until = 0 WHERE name = ?");
-                            int count = Statements.update(connection, expire, TopicExpiry.LEASE);
+                            String expire = "UPDATE tern_chore SET until = 0 WHERE name = ?";
+                            int count = dialect.update(connection, expire, TopicExpiry.LEASE);
                             retention.enforce(session, other);
                             return count;
                         })
@@ -134,9 +134,7 @@ class DatabaseTopicRetentionTest {
     }
 
     private long number(String select) {
-        return session.submit(
-                        "querying",
-                        connection -> Statements.query(connection, dialect.sql(select), row -> row.getLong(1)))
+        return session.submit("querying", connection -> dialect.query(connection, select, row -> row.getLong(1)))
                 .join()
                 .get(0);
     }

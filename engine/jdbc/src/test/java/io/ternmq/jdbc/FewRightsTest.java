@@ -12,6 +12,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.schema.PrintSchema;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -46,8 +47,8 @@ class FewRightsTest {
         JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", KEPT, true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();
-                Session session =
-                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.consumer("readers")
                     .on("news", message -> handled.add(message.text()))
                     .start();

@@ -9,6 +9,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -39,8 +40,8 @@ class JdbcRetentionTest {
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "kept_").open();
-                Session session =
-                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.admin().putTopic("news", 2);
             mq.consumer("readers")
                     .on("news", message -> handled.add(message.text()))

@@ -9,6 +9,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -26,7 +27,7 @@ class LostAnswerTest {
         DatabaseServer database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
         Dialect dialect = new PostgresDialect("lost_", 2);
         try (TernMQ mq = TernMQ.at(database.url()).set("prefix", "lost_").open();
-                Session session = new Session("finding", database::connect, dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated("finding", database::connect, dialect, System::nanoTime)) {
             Message message = Message.to("orders").key("42").id("order-42");
             mq.send(message.body("an earlier message with the same id"));
             SendReceipt receipt = mq.send(message.body("paid"));

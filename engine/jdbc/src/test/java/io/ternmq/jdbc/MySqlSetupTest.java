@@ -15,6 +15,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.Session;
@@ -122,8 +123,8 @@ class MySqlSetupTest {
         JdbcRetention jdbcRetention =
                 new JdbcRetention(dialect, "test", Duration.ofMillis(60), truncates, System::nanoTime);
         try (TernMQ mq = TernMQ.open(url);
-                Session session =
-                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.send(Message.to("news").body("old"));
             Process dump = database.startDump("--single-transaction", "backup");
             try (BufferedReader output = dump.inputReader(UTF_8)) {

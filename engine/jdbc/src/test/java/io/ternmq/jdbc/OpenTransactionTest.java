@@ -7,6 +7,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -31,7 +32,7 @@ class OpenTransactionTest {
                 Connection slow = database.connect();
                 Connection quick = database.connect();
                 Statement statement = slow.createStatement();
-                Session session = new Session("retention", database::connect, dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated("retention", database::connect, dialect, System::nanoTime)) {
             Delivered delivered = new Delivered(mq, "orders");
             mq.admin().putTopic("dropped", 1);
             mq.send(Message.to("dropped").delay(Duration.ofHours(1)));

@@ -6,6 +6,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.MySqlDialect;
@@ -27,8 +28,8 @@ class TakenBackTest {
         String url = DatabaseServer.shared(kind).url();
         Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_", 2) : new MySqlDialect("back_", 2);
         try (TernMQ mq = TernMQ.at(url).set("prefix", "back_").open();
-                Session session =
-                        new Session("moving", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                Session session = Sessions.dedicated(
+                        "moving", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.admin().putTopic("news", 1);
             assertThat(mq.send(Message.to("news").body("first")).offset()).isZero();
             int moved = session.submit(

@@ -42,7 +42,7 @@ final class AdminSql {
                 throw AdminException.invalid("text: '" + text.replace("\0", "\\0") + "' (expected: no NUL character)");
             }
         }
-        return call(connection -> Statements.query(connection, dialect.sql(select), reader, values.toArray()));
+        return call(connection -> dialect.query(connection, select, reader, values.toArray()));
     }
 
     List<Long> numbers(String select, Object... values) {

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.jdbc.sql.Dialect;
@@ -8,7 +7,6 @@ import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -36,12 +34,11 @@ final class CatalogReader {
 
     CatalogReader(AdminSql sql, Dialect dialect) {
         this.sql = sql;
-        this.select = "SELECT t.name, t.partitions, p.id, p.no, p.log, p.first, p.earlier, "
-                + (dialect.family().equals("mysql") ? "p.next" : postgresEnd())
+        this.select = "SELECT " + JdbcPartition.COLUMNS + ", t.partitions, "
+                + (dialect.isMySql() ? "p.next" : postgresEnd())
                 + ", " + new StoredAttributes(dialect, StoredAttributes.TOPICS).column("t.id")
                 + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
-        this.selectGroups = "SELECT g.id, g.name, g.attempts, "
-                + new StoredAttributes(dialect, StoredAttributes.GROUPS).column("g.id") + " FROM tern_grp g WHERE ";
+        this.selectGroups = Group.select(dialect);
     }
 
     private static String postgresEnd() {
@@ -105,14 +102,8 @@ final class CatalogReader {
 
     /** Returns a topic with just the partition of this row. */
     private static TopicState partition(ResultSet row) throws SQLException {
-        Partition partition = new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(4));
-        JdbcPartition part =
-                JdbcPartition.of(row.getInt(3), partition, row.getLong(5), row.getLong(6), row.getString(7));
-        return new TopicState(
-                partition.topic(),
-                row.getInt(2),
-                StoredAttributes.read(row, 9),
-                new ArrayList<>(List.of(new LogRange(part, row.getLong(8)))));
+        List<LogRange> parts = new ArrayList<>(List.of(new LogRange(JdbcPartition.read(row), row.getLong(8))));
+        return new TopicState(row.getString(1), row.getInt(7), StoredAttributes.read(row, 9), parts);
     }
 
     /** Returns all groups, sorted by name. */
@@ -129,9 +120,6 @@ final class CatalogReader {
     }
 
     private List<Group> groups(String condition, List<String> values) {
-        return rows(
-                selectGroups + condition + " ORDER BY name",
-                row -> new Group(row.getInt(1), row.getString(2), row.getInt(3), StoredAttributes.read(row, 4)),
-                values);
+        return rows(selectGroups + condition + " ORDER BY name", Group::read, values);
     }
 }

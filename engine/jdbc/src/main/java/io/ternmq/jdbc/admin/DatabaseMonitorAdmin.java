@@ -113,7 +113,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 .map(each ->
                         new StorageUse.TopicBytes(each.getKey(), TopicState.purpose(each.getKey()), each.getValue()))
                 .toList();
-        String select = context.parts().dialect().family().equals("mysql")
+        String select = context.parts().dialect().isMySql()
                 ? "SELECT table_name, data_length, index_length FROM information_schema.tables"
                         + " WHERE table_schema = DATABASE() AND table_name IN ("
                 : "SELECT relname, pg_table_size(oid), pg_indexes_size(oid) FROM pg_class"

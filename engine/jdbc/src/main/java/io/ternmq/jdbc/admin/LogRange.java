@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.JdbcPartition;
 
 /**
@@ -36,7 +35,7 @@ record LogRange(JdbcPartition part, long end) {
 
     /** Returns the name of the log table that holds an offset. */
     String table(long offset) {
-        return "tern_log_" + part.spanOf(offset).log() % Dialect.LOG_TABLES;
+        return part.spanOf(offset).table();
     }
 
     /** Returns the first offset in the log table that holds an offset. */

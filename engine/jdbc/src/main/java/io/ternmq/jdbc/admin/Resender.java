@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
@@ -9,16 +8,15 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.MessageIds;
-import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,34 +79,21 @@ final class Resender {
         }
         int part = partition(topic, properties).id();
         NewMessage copy = MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
-        String mark = context.parts()
-                .dialect()
-                .insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)");
+        Dialect dialect = context.parts().dialect();
+        String mark = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
         boolean isSent = context.sql().call(connection -> {
             if (group != null) {
-                ProcessIds.requireNoPreviousRelease(connection, context.parts().dialect(), "a retry for one group");
+                ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             }
-            connection.setAutoCommit(false);
-            try {
-                boolean sends = Statements.update(
-                                        connection,
-                                        mark,
-                                        RESOLVED_GROUP,
-                                        dead.range().id(),
-                                        dead.offset())
-                                == 1
+            return SqlTransaction.run(connection, open -> {
+                boolean sends = dialect.insertIfAbsent(
+                                open, mark, RESOLVED_GROUP, dead.range().id(), dead.offset())
                         || !onlyOnce;
                 if (sends) {
-                    context.parts().waiting().join(connection, part, 0, copy);
+                    context.parts().waiting().join(open, part, copy);
                 }
-                connection.commit();
                 return sends;
-            } catch (SQLException | RuntimeException e) {
-                connection.rollback();
-                throw e;
-            } finally {
-                connection.setAutoCommit(true);
-            }
+            });
         });
         context.parts().relay().expect();
         return isSent;
@@ -139,15 +124,6 @@ final class Resender {
 
     private JdbcPartition partition(String name, Map<String, String> properties) {
         JdbcNames.requireNotInternal(name);
-        JdbcTopic topic = context.load(name);
-        if (topic.isPrioritized() && !properties.containsKey(PropertyNames.SHARDING_KEY)) {
-            return topic.ofPriority(properties.getOrDefault(PropertyNames.PRIORITY, ""));
-        }
-        Message message = Message.to(name).keys(MessageKeys.split(properties.get(PropertyNames.KEYS)));
-        String orderingGroup = properties.get(PropertyNames.SHARDING_KEY);
-        message = orderingGroup == null ? message : message.orderingGroup(orderingGroup);
-        return topic.parts()
-                .get(selector.select(message, topic.partitions().subList(0, topic.writable()))
-                        .id());
+        return context.load(name).route(selector, MessageKeys.split(properties.get(PropertyNames.KEYS)), properties);
     }
 }

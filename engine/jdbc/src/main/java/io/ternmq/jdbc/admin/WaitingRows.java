@@ -6,7 +6,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.jdbc.topic.JdbcPartition;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -124,14 +124,8 @@ final class WaitingRows {
 
     private static Waiting waiting(ResultSet row) throws SQLException {
         return new Waiting(
-                new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(2)),
-                MessageRow.of(
-                        row.getLong(3),
-                        row.getString(4),
-                        row.getLong(5),
-                        row.getLong(5),
-                        row.getString(6),
-                        row.getBytes(7)),
+                JdbcPartition.partition(row),
+                MessageRow.readWaiting(row),
                 row.getInt(8),
                 row.getLong(9),
                 row.getString(10),

@@ -125,17 +125,11 @@ final class BaseLeases implements MemberLeases {
     }
 
     private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
+        int part = jdbcLeaseHandle.progress().part();
         return context.reading()
-                .submit("acknowledging a message of '" + topic.topic() + "'", connection -> {
-                    context.lateAcks()
-                            .put(
-                                    connection,
-                                    topic.group().id(),
-                                    jdbcLeaseHandle.progress().part(),
-                                    jdbcLeaseHandle.pos(),
-                                    lateAck);
-                    return true;
-                })
-                .thenAccept(done -> {});
+                .run(
+                        "acknowledging a message of '" + topic.topic() + "'",
+                        connection -> context.lateAcks()
+                                .put(connection, topic.group().id(), part, jdbcLeaseHandle.pos(), lateAck));
     }
 }

@@ -4,12 +4,9 @@ import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Statements;
-import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.jdbc.topic.JdbcPartition;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,19 +34,9 @@ final class ClaimRows {
 
     /** Returns a group's claims by partition id. */
     Map<Integer, Claim> of(Connection connection, int group) throws SQLException {
-        Map<Integer, Claim> claims = new HashMap<>();
-        String select = dialect.sql("SELECT part, owner, epoch, done FROM $progress WHERE grp = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    claims.put(
-                            rows.getInt(1),
-                            new Claim(Optional.ofNullable(rows.getString(2)), rows.getLong(3), rows.getLong(4)));
-                }
-            }
-        }
-        return claims;
+        Statements.RowReader<Map.Entry<Integer, Claim>> claim = row -> Map.entry(
+                row.getInt(1), new Claim(Optional.ofNullable(row.getString(2)), row.getLong(3), row.getLong(4)));
+        return dialect.map(connection, "SELECT part, owner, epoch, done FROM $progress WHERE grp = ?", claim, group);
     }
 
     /**
@@ -69,114 +56,53 @@ final class ClaimRows {
     Claimed claim(Connection connection, int group, int part, long begin, String process) throws SQLException {
         put(connection, group, part, begin);
         dialect.mergeCheckpoint(connection, group, part);
-        String update = dialect.sql("UPDATE tern_claim SET owner = ?, epoch = epoch + 1 WHERE grp = ? AND part = ?"
+        String update = "UPDATE tern_claim SET owner = ?, epoch = epoch + 1 WHERE grp = ? AND part = ?"
                 + " AND (owner IS NULL OR owner = ? OR NOT EXISTS (SELECT 1 FROM $present p WHERE p.id = owner"
-                + " AND p.until > $now))");
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-            statement.setString(1, process);
-            statement.setInt(2, group);
-            statement.setInt(3, part);
-            statement.setString(4, process);
-            if (statement.executeUpdate() == 0) {
-                return null;
-            }
+                + " AND p.until > $now))";
+        if (dialect.update(connection, update, process, group, part, process) == 0) {
+            return null;
         }
-        String select = dialect.sql(
-                "SELECT epoch, done, mark, open, noted FROM tern_claim" + " WHERE grp = ? AND part = ? AND owner = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setString(3, process);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next()
-                        ? new Claimed(
-                                new ClaimCheckpoint(
-                                        group, part, row.getLong(1), row.getLong(2), row.getLong(3), row.getString(4)),
-                                row.getLong(5))
-                        : null;
-            }
-        }
+        String select =
+                "SELECT epoch, done, mark, open, noted FROM tern_claim WHERE grp = ? AND part = ? AND owner = ?";
+        Statements.RowReader<Claimed> claimed = row -> new Claimed(
+                new ClaimCheckpoint(group, part, row.getLong(1), row.getLong(2), row.getLong(3), row.getString(4)),
+                row.getLong(5));
+        return dialect.first(connection, select, claimed, group, part, process).orElse(null);
     }
 
     void put(Connection connection, int group, int part, long done) throws SQLException {
-        String insert = dialect.insertIgnore("INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted)"
-                + " VALUES (?, ?, 0, ?, ?, '', $now)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, done);
-            statement.setLong(4, done);
-            statement.executeUpdate();
-        }
+        String insert =
+                "INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted) VALUES (?, ?, 0, ?, ?, '', $now)";
+        dialect.insertIfAbsent(connection, insert, group, part, done, done);
     }
 
     /** Releases a partition, unless its epoch has changed. */
     void release(Connection connection, int group, int part, long epoch) throws SQLException {
         dialect.mergeCheckpoint(connection, group, part);
-        String update = dialect.sql(
-                "UPDATE tern_claim SET owner = NULL, epoch = epoch + 1 WHERE grp = ? AND part = ? AND epoch = ?");
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, epoch);
-            statement.executeUpdate();
-        }
+        String update =
+                "UPDATE tern_claim SET owner = NULL, epoch = epoch + 1 WHERE grp = ? AND part = ? AND epoch = ?";
+        dialect.update(connection, update, group, part, epoch);
     }
 
     /** Sets a group's committed offset. The epoch change fences the current owner, which restarts from that offset. */
     void set(Connection connection, int group, int part, long done) throws SQLException {
         put(connection, group, part, done);
-        String update = dialect.sql("UPDATE tern_claim SET done = ?, mark = ?, open = '', epoch = epoch + 1,"
-                + " noted = $now WHERE grp = ? AND part = ?");
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-            statement.setLong(1, done);
-            statement.setLong(2, done);
-            statement.setInt(3, group);
-            statement.setInt(4, part);
-            statement.executeUpdate();
-        }
+        String update = "UPDATE tern_claim SET done = ?, mark = ?, open = '', epoch = epoch + 1, noted = $now"
+                + " WHERE grp = ? AND part = ?";
+        dialect.update(connection, update, done, done, group, part);
     }
 
-    /** Returns the committed offsets by partition. */
-    Map<Partition, Long> committedOffsets(Connection connection, int group) throws SQLException {
-        Map<Partition, Long> done = new HashMap<>();
-        String select = dialect.sql("SELECT t.name, p.no, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
-                + " JOIN tern_topic t ON t.id = p.topic WHERE c.grp = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    done.put(new Partition(rows.getString(1), JdbcTopics.BROKER, rows.getInt(2)), rows.getLong(3));
-                }
-            }
-        }
-        return done;
-    }
-
-    Map<Partition, GroupPosition> positions(Connection connection, int group) throws SQLException {
-        Map<Partition, GroupPosition> positions = new HashMap<>();
-        String select = dialect.sql("SELECT t.name, p.no, c.done, c.open FROM $progress c"
-                + " JOIN tern_part p ON p.id = c.part JOIN tern_topic t ON t.id = p.topic WHERE c.grp = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    UnackedText text = UnackedText.read(rows.getString(4), rows.getLong(3));
-                    positions.put(
-                            new Partition(rows.getString(1), JdbcTopics.BROKER, rows.getInt(2)),
-                            new GroupPosition(
-                                    text.next(),
-                                    text.open().stream().map(each -> each.pos).toList()));
-                }
-            }
-        }
-        return positions;
+    /** Reads the columns {@code done} and {@code open}, as third and fourth, of each partition that a group has consumed. */
+    <T> Map<Partition, T> progress(Connection connection, int group, Statements.RowReader<T> reader)
+            throws SQLException {
+        String select = "SELECT t.name, p.no, c.done, c.open FROM $progress c JOIN tern_part p ON p.id = c.part"
+                + " JOIN tern_topic t ON t.id = p.topic WHERE c.grp = ?";
+        return dialect.map(connection, select, row -> Map.entry(JdbcPartition.partition(row), reader.read(row)), group);
     }
 
     /** Forgets stored acknowledgements, which would otherwise apply to the replayed messages. */
     void clearLateAcks(Connection connection, int group, int part) throws SQLException {
-        int unused = Statements.update(
-                connection, dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ?"), group, part);
+        int unused = dialect.update(connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ?", group, part);
     }
 
     /** Clears the deduplication rows from an offset on, so that {@code once} processes those messages again. */

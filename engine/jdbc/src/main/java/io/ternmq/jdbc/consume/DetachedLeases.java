@@ -159,16 +159,7 @@ public final class DetachedLeases {
         // The same thread as in settle(), so that an older outcome cannot overwrite a newer one.
         return engine.reading().submit("reading the settled messages of '" + topic + "'", connection -> {
             for (Map.Entry<Integer, List<Long>> part : open.entrySet()) {
-                List<Long> offsets = part.getValue();
-                apply(
-                        local,
-                        part.getKey(),
-                        rows.find(
-                                connection,
-                                local.group().id(),
-                                part.getKey(),
-                                offsets.get(0),
-                                offsets.get(offsets.size() - 1)));
+                apply(local, part.getKey(), rows.find(connection, local.group().id(), part.getKey(), part.getValue()));
             }
             return new Held(bytes[0], true);
         });

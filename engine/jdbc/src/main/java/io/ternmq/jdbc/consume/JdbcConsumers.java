@@ -14,6 +14,7 @@ import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -35,7 +36,10 @@ import java.util.function.Predicate;
 /** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
 public final class JdbcConsumers implements AutoCloseable {
 
-    private final Dependencies dependencies;
+    private final Session session;
+    private final Dialect dialect;
+    private final ClaimRows claims;
+    private final OfferRows offers;
     private final JdbcTopics jdbcTopics;
     private final PartitionAssignor partitionAssignor;
     private final FailureRouter failed;
@@ -75,29 +79,28 @@ public final class JdbcConsumers implements AutoCloseable {
      */
     public JdbcConsumers(Dependencies dependencies, String process, Duration heartbeat) {
         this.jdbcTopics = dependencies.topics();
-        this.dependencies = dependencies;
+        this.session = dependencies.checkpointing();
+        this.dialect = dependencies.dialect();
+        this.claims = new ClaimRows(dialect);
+        this.offers = new OfferRows(dialect);
         this.process = process;
-        this.failed = new FailureRouter(
-                dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
+        this.failed =
+                new FailureRouter(jdbcTopics, dependencies.appender(), dependencies.waiting(), dependencies.clock());
         ConsumeTime time =
                 new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
-        this.processes = new Processes(dependencies.dialect(), dependencies.clock(), process, time.lease());
+        this.processes = new Processes(dialect, dependencies.clock(), process, time.lease());
         this.partitionAssignor = new PartitionAssignor(
-                dependencies.checkpointing(),
-                dependencies.dialect(),
-                dependencies.topics(),
-                dependencies.log(),
-                processes,
+                dialect,
                 heartbeat,
                 checkpointRequest -> new GroupTopic.Context(
-                        dependencies.topics(),
+                        jdbcTopics,
                         dependencies.tail(),
                         dependencies.reading(),
                         dependencies.log(),
-                        new LateAcks(dependencies.dialect()),
-                        dependencies.checkpointing(),
+                        new LateAcks(dialect),
+                        session,
                         processes,
-                        new OfferRows(dependencies.dialect()),
+                        offers,
                         time,
                         checkpointRequest));
         this.detached = new DetachedLeases(dependencies, partitionAssignor, failed);
@@ -136,12 +139,13 @@ public final class JdbcConsumers implements AutoCloseable {
 
     /** Returns a group's committed offset; empty if it has never consumed the partition. */
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return partitionAssignor.committed(group, partition);
+        return progress(group, row -> OptionalLong.of(row.getLong(3)))
+                .thenApply(offsets -> offsets.getOrDefault(partition, OptionalLong.empty()));
     }
 
     /** Commits the offsets that a group consumes next. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return partitionAssignor.commit(group, offsets);
+        return set(group, offsets, false);
     }
 
     /** Completes once the progress of this process's consumers is stored. */
@@ -152,11 +156,10 @@ public final class JdbcConsumers implements AutoCloseable {
     /** Acknowledges a message for a group. It must be unacknowledged, or the next to be delivered. */
     public CompletableFuture<Boolean> skip(Group group, JdbcPartition part, long offset) {
         return checkpoint()
-                .thenCompose(stored -> dependencies.checkpointing().submit("skipping a message", connection -> {
-                    StoredProgress.skip(
-                            connection, dependencies.dialect(), group.id(), part.id(), part.begin(), offset);
-                    return true;
-                }))
+                .thenCompose(stored -> session.run(
+                        "skipping a message",
+                        connection ->
+                                StoredProgress.skip(connection, dialect, group.id(), part.id(), part.begin(), offset)))
                 .thenCompose(skipped -> partitionAssignor.heartbeat());
     }
 
@@ -164,12 +167,28 @@ public final class JdbcConsumers implements AutoCloseable {
      * Returns a group's position, including out-of-order acknowledgements, for each partition that it has consumed.
      */
     public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
-        return partitionAssignor.positions(group);
+        return progress(
+                group,
+                row -> StoredProgress.of(row.getLong(3), row.getString(4)).position());
+    }
+
+    private <T> CompletableFuture<Map<Partition, T>> progress(String group, Statements.RowReader<T> reader) {
+        return checkpoint()
+                .thenCompose(stored -> jdbcTopics.findGroup(group))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : session.submit(
+                                "reading the progress of '" + group + "'",
+                                connection ->
+                                        claims.progress(connection, found.get().id(), reader)));
     }
 
     /** Returns the members of all groups in all processes. */
     public CompletableFuture<List<LiveMember>> subscriptions() {
-        return partitionAssignor.subscriptions();
+        return session.submit("listing the members of all groups", connection -> {
+            processes.refresh(connection);
+            return processes.subscriptions();
+        });
     }
 
     /**
@@ -182,7 +201,24 @@ public final class JdbcConsumers implements AutoCloseable {
 
     /** Resets a group's offsets and clears deduplication, so that messages are processed again. */
     public CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
-        return partitionAssignor.reset(group, offsets);
+        return set(group, offsets, true);
+    }
+
+    private CompletableFuture<Void> set(String name, Map<Partition, Long> offsets, boolean isReset) {
+        return jdbcTopics
+                .getOrCreateGroup(name)
+                .thenCompose(group -> session.run("committing the offsets of '" + name + "'", connection -> {
+                    for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
+                        int part = jdbcTopics.part(each.getKey()).id();
+                        claims.set(connection, group.id(), part, each.getValue());
+                        if (isReset) {
+                            claims.clearLateAcks(connection, group.id(), part);
+                            claims.clearDeduplication(connection, group.id(), part, each.getValue());
+                            offers.clear(connection, group.id(), part);
+                        }
+                    }
+                    partitionAssignor.onOffsetsSet(connection, group);
+                }));
     }
 
     /** Releases all partitions and deregisters this process. */

@@ -3,10 +3,8 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,41 +32,19 @@ final class LateAcks {
 
     /** Stores the outcome of a message, replacing any outcome already stored for that message. */
     void put(Connection connection, int group, int part, long pos, LateAck ack) throws SQLException {
-        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?");
-        try (PreparedStatement statement = connection.prepareStatement(delete)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, pos);
-            statement.executeUpdate();
-        }
-        String insert = dialect.insertIgnore(
-                "INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, pos);
-            statement.setLong(4, ack.untilMs());
-            statement.setInt(5, ack.attempt());
-            statement.executeUpdate();
-        }
+        dialect.update(
+                connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?", group, part, pos);
+        String insert = "INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)";
+        dialect.insertIfAbsent(connection, insert, group, part, pos, ack.untilMs(), ack.attempt());
     }
 
-    Map<Long, LateAck> find(Connection connection, int group, int part, long from, long to) throws SQLException {
-        Map<Long, LateAck> acks = new HashMap<>();
-        String select = dialect.sql(
-                "SELECT pos, until, attempt FROM tern_answered WHERE grp = ? AND part = ? AND pos >= ? AND pos <= ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, from);
-            statement.setLong(4, to);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    acks.put(rows.getLong(1), new LateAck(rows.getLong(2), rows.getInt(3)));
-                }
-            }
-        }
-        return acks;
+    /** Returns the outcomes from the first to the last of the sorted offsets. */
+    Map<Long, LateAck> find(Connection connection, int group, int part, List<Long> offsets) throws SQLException {
+        String select =
+                "SELECT pos, until, attempt FROM tern_answered WHERE grp = ? AND part = ? AND pos >= ? AND pos <= ?";
+        Statements.RowReader<Map.Entry<Long, LateAck>> ack =
+                row -> Map.entry(row.getLong(1), new LateAck(row.getLong(2), row.getInt(3)));
+        return dialect.map(connection, select, ack, group, part, offsets.get(0), offsets.get(offsets.size() - 1));
     }
 
     /**
@@ -77,37 +53,21 @@ final class LateAcks {
      * lease's expiry, which is the extension that created this lease.
      */
     boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, long untilMs) throws SQLException {
-        String insert = dialect.insertIgnore("INSERT INTO tern_answered (grp, part, pos, until, attempt)"
-                + " SELECT c.grp, c.part, ?, ?, ? FROM $progress c WHERE c.grp = ? AND c.part = ? AND c.done <= ?");
-        String update = dialect.sql("UPDATE tern_answered SET until = ?, attempt = ?"
-                + " WHERE grp = ? AND part = ? AND pos = ? AND (until <= ? OR until = ?)");
-        return Statements.update(
-                                connection,
-                                insert,
-                                lease.pos(),
-                                untilMs,
-                                lease.attempt(),
-                                lease.groupId(),
-                                lease.part(),
-                                lease.pos())
-                        == 1
-                || Statements.update(
-                                connection,
-                                update,
-                                untilMs,
-                                lease.attempt(),
-                                lease.groupId(),
-                                lease.part(),
-                                lease.pos(),
-                                lease.takenMs(),
-                                lease.dueMs())
-                        == 1;
+        String insert = "INSERT INTO tern_answered (grp, part, pos, until, attempt)"
+                + " SELECT c.grp, c.part, ?, ?, ? FROM $progress c WHERE c.grp = ? AND c.part = ? AND c.done <= ?";
+        String update = "UPDATE tern_answered SET until = ?, attempt = ?"
+                + " WHERE grp = ? AND part = ? AND pos = ? AND (until <= ? OR until = ?)";
+        int group = lease.groupId();
+        long pos = lease.pos();
+        Object[] values = {untilMs, lease.attempt(), group, lease.part(), pos, lease.takenMs(), lease.dueMs()};
+        return dialect.insertIfAbsent(connection, insert, pos, untilMs, lease.attempt(), group, lease.part(), pos)
+                || dialect.update(connection, update, values) == 1;
     }
 
     /** Deletes the outcomes of messages before the committed offset. */
     void purge(Connection connection, int group, int part) throws SQLException {
-        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ?"
-                + " AND pos < (SELECT c.done FROM $progress c WHERE c.grp = ? AND c.part = ?)");
-        int unused = Statements.update(connection, delete, group, part, group, part);
+        String delete = "DELETE FROM tern_answered WHERE grp = ? AND part = ?"
+                + " AND pos < (SELECT c.done FROM $progress c WHERE c.grp = ? AND c.part = ?)";
+        int unused = dialect.update(connection, delete, group, part, group, part);
     }
 }

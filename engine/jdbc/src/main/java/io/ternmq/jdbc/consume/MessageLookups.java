@@ -39,13 +39,7 @@ final class MessageLookups {
                     for (long pos : positions) {
                         rows.put(pos, context.log().one(connection, jdbcPartition, pos));
                     }
-                    return context.lateAcks()
-                            .find(
-                                    connection,
-                                    topic.group().id(),
-                                    jdbcPartition.id(),
-                                    positions.get(0),
-                                    positions.get(positions.size() - 1));
+                    return context.lateAcks().find(connection, topic.group().id(), jdbcPartition.id(), positions);
                 })
                 .handle((lateAcks, failure) -> {
                     synchronized (topic) {

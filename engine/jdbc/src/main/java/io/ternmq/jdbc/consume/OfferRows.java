@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import java.sql.Connection;
@@ -65,7 +64,7 @@ final class OfferRows {
 
     /** @param parts at least one */
     List<Offer> of(Connection connection, int group, Collection<Integer> parts) throws SQLException {
-        return exists() ? Statements.query(connection, dialect.sql(SELECT + in(parts)), Offer::of, group) : List.of();
+        return exists() ? dialect.query(connection, SELECT + in(parts), Offer::of, group) : List.of();
     }
 
     void insert(Connection connection, int group, List<Offer> offers) throws SQLException {
@@ -74,10 +73,9 @@ final class OfferRows {
                     .map(each -> "(" + group + ", " + each.part() + ", " + each.pos() + ", ?, " + each.attempt()
                             + ", $now, 0)")
                     .collect(Collectors.joining(", "));
-            Statements.update(
+            dialect.insertIfAbsent(
                     connection,
-                    dialect.insertIgnore(
-                            "INSERT INTO tern_offer (grp, part, pos, lane, attempt, until, lease) VALUES " + values),
+                    "INSERT INTO tern_offer (grp, part, pos, lane, attempt, until, lease) VALUES " + values,
                     some.stream().map(Offer::lane).toArray());
         }
     }
@@ -86,15 +84,14 @@ final class OfferRows {
     void delete(Connection connection, int group, List<Offer> offers) throws SQLException {
         for (List<Offer> some : chunks(offers)) {
             String keys = keys(some, each -> " AND until = " + each.untilMs());
-            Statements.update(connection, dialect.sql("DELETE FROM tern_offer WHERE grp = ? AND " + keys), group);
+            dialect.update(connection, "DELETE FROM tern_offer WHERE grp = ? AND " + keys, group);
         }
     }
 
     /** Deletes all offers of a partition whose offset is being reset. */
     void clear(Connection connection, int group, int part) throws SQLException {
         if (exists()) {
-            Statements.update(
-                    connection, dialect.sql("DELETE FROM tern_offer WHERE grp = ? AND part = ?"), group, part);
+            dialect.update(connection, "DELETE FROM tern_offer WHERE grp = ? AND part = ?", group, part);
         }
     }
 
@@ -106,7 +103,7 @@ final class OfferRows {
                 + in(topic.parts().stream().map(JdbcPartition::id).toList())
                 + " AND lane = ? AND until <= (SELECT $now) ORDER BY " + (topic.isPrioritized() ? "part DESC" : "until")
                 + ", pos LIMIT " + Math.min(ROWS_MAX, countMax);
-        return Statements.query(connection, dialect.sql(select), Offer::of, group, lane);
+        return dialect.query(connection, select, Offer::of, group, lane);
     }
 
     /**
@@ -118,11 +115,11 @@ final class OfferRows {
             throws SQLException {
         String update = "UPDATE tern_offer SET attempt = attempt + 1, until = $now + ?, lease = ? WHERE grp = ? AND "
                 + keys(offers, each -> " AND until = " + each.untilMs());
-        if (Statements.update(connection, dialect.sql(update), invisibleMs, lease, group) == 0) {
+        if (dialect.update(connection, update, invisibleMs, lease, group) == 0) {
             return List.of();
         }
-        List<Offer> leased = Statements.query(
-                connection, dialect.sql(SELECT + "lease = ? AND " + keys(offers, each -> "")), Offer::of, group, lease);
+        List<Offer> leased = dialect.query(
+                connection, SELECT + "lease = ? AND " + keys(offers, each -> ""), Offer::of, group, lease);
         return offers.stream()
                 .flatMap(wanted ->
                         leased.stream().filter(each -> each.part() == wanted.part() && each.pos() == wanted.pos()))
@@ -137,16 +134,7 @@ final class OfferRows {
     boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease) throws SQLException {
         String update =
                 "UPDATE tern_offer SET attempt = ?, until = ?, lease = ? WHERE grp = ? AND part = ? AND pos = ? AND lease = ?";
-        return Statements.update(
-                        connection,
-                        dialect.sql(update),
-                        offer.attempt(),
-                        offer.untilMs(),
-                        nextLease,
-                        group,
-                        offer.part(),
-                        offer.pos(),
-                        lease)
-                == 1;
+        Object[] values = {offer.attempt(), offer.untilMs(), nextLease, group, offer.part(), offer.pos(), lease};
+        return dialect.update(connection, update, values) == 1;
     }
 }

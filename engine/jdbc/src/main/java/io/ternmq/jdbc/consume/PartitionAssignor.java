@@ -1,10 +1,8 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.Partition;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
@@ -19,9 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,9 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Assigns partitions to this process for each group that it consumes in. Every process computes the same shares, that
  * is, how many partitions each process should own. A process claims free partitions until it has its share, and gives
- * up partitions beyond its share. Non-private methods are thread-safe; private ones run on the session thread.
+ * up partitions beyond its share. Methods that take a connection run on the session thread; the others are thread-safe.
  */
-public final class PartitionAssignor {
+final class PartitionAssignor {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAssignor.class);
 
@@ -58,7 +54,6 @@ public final class PartitionAssignor {
     private final Session session;
     private final Dialect dialect;
     private final JdbcTopics jdbcTopics;
-    private final LogTableReader log;
     private final Processes processes;
     private final ClaimRows rows;
     private final GroupTopic.Context context;
@@ -72,26 +67,16 @@ public final class PartitionAssignor {
 
     private record Member(Processes.Registration joined, Runnable events) {}
 
-    /**
-     * @param session has a dedicated connection
-     * @param contextFactory creates the context shared by consumers, given a callback that requests a checkpoint
-     */
+    /** @param contextFactory creates the context shared by consumers, given a callback that requests a checkpoint */
     PartitionAssignor(
-            Session session,
-            Dialect dialect,
-            JdbcTopics jdbcTopics,
-            LogTableReader log,
-            Processes processes,
-            Duration heartbeatInterval,
-            Function<Runnable, GroupTopic.Context> contextFactory) {
-        this.session = session;
+            Dialect dialect, Duration heartbeatInterval, Function<Runnable, GroupTopic.Context> contextFactory) {
+        this.context = contextFactory.apply(this::requestCheckpoint);
+        this.session = context.checkpointing();
         this.dialect = dialect;
-        this.jdbcTopics = jdbcTopics;
-        this.log = log;
-        this.processes = processes;
+        this.jdbcTopics = context.topics();
+        this.processes = context.processes();
         this.rows = new ClaimRows(dialect);
         this.heartbeatInterval = heartbeatInterval;
-        this.context = contextFactory.apply(this::requestCheckpoint);
     }
 
     void start() {
@@ -221,13 +206,6 @@ public final class PartitionAssignor {
         return List.copyOf(names);
     }
 
-    CompletableFuture<List<LiveMember>> subscriptions() {
-        return session.submit("listing the members of all groups", connection -> {
-            processes.refresh(connection);
-            return processes.subscriptions();
-        });
-    }
-
     private void notifyOthers(String name) {
         members.forEach((other, member) -> {
             if (!other.equals(name)) {
@@ -257,7 +235,7 @@ public final class PartitionAssignor {
         }
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
-            Group unused = jdbcTopics.refresh(connection, each.group());
+            jdbcTopics.refreshGroup(connection, each.group().name());
             isBelowShare |= balance(connection, each);
             each.lanes().onHeartbeat(processes.hasOpenLanes(each.group().name(), each.topic()));
             each.serve(); // resume delivery, which is paused while heartbeats fail
@@ -275,7 +253,7 @@ public final class PartitionAssignor {
 
     private Map<String, Set<String>> others() {
         Map<String, Set<String>> others = new HashMap<>();
-        joined().forEach(each -> others.put(each.group(), new TreeSet<>(processes.othersIn(each.group()))));
+        joined().forEach(each -> others.put(each.group(), processes.othersIn(each.group())));
         return others;
     }
 
@@ -308,7 +286,7 @@ public final class PartitionAssignor {
             boolean isFree = claim == null
                     || claim.owner().isEmpty()
                     || claim.owner().get().equals(processes.id())
-                    || !processes.ids().contains(claim.owner().get());
+                    || !processes.isAlive(claim.owner().get());
             if (isFree && !groupTopic.owns(jdbcPartition.id()) && claim(connection, groupTopic, jdbcPartition)) {
                 left--;
             }
@@ -323,7 +301,7 @@ public final class PartitionAssignor {
         if (claimed == null) {
             return false;
         }
-        OffsetRange range = log.range(connection, jdbcPartition);
+        OffsetRange range = context.log().range(connection, jdbcPartition);
         if (claimed.checkpoint().committed() > range.end()) {
             LOG.warn(
                     "Group '{}' had committed offset {} of {}, which now ends at {}: the database has lost "
@@ -434,65 +412,11 @@ public final class PartitionAssignor {
         }
     }
 
-    /** Returns a group's committed offset; empty if it has never consumed the partition. */
-    CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return committed(group).thenApply(done -> {
-            Long offset = done.get(partition);
-            return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
-        });
-    }
-
-    /** Returns a group's committed offsets by partition. */
-    CompletableFuture<Map<Partition, Long>> committed(String group) {
-        return checkpointAll()
-                .thenCompose(ignored -> jdbcTopics.findGroup(group))
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedFuture(Map.of())
-                        : session.submit(
-                                "reading the committed offsets of '" + group + "'",
-                                connection -> rows.committedOffsets(
-                                        connection, found.get().id())));
-    }
-
-    CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
-        return checkpointAll()
-                .thenCompose(ignored -> jdbcTopics.findGroup(group))
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedFuture(Map.of())
-                        : session.submit(
-                                "reading the progress of '" + group + "'",
-                                connection ->
-                                        rows.positions(connection, found.get().id())));
-    }
-
-    /** Sets the offsets that a group consumes next, creating the group if needed. */
-    CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return set(group, offsets, false);
-    }
-
-    /** Like {@link #commit}, but also clears deduplication from those offsets on. */
-    CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
-        return set(group, offsets, true);
-    }
-
-    private CompletableFuture<Void> set(String group, Map<Partition, Long> offsets, boolean isReset) {
-        return jdbcTopics
-                .getOrCreateGroup(group)
-                .thenCompose(found -> session.submit("committing the offsets of '" + group + "'", connection -> {
-                    for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
-                        int part = jdbcTopics.part(each.getKey()).id();
-                        rows.set(connection, found.id(), part, each.getValue());
-                        if (isReset) {
-                            rows.clearLateAcks(connection, found.id(), part);
-                            rows.clearDeduplication(connection, found.id(), part, each.getValue());
-                            context.offers().clear(connection, found.id(), part);
-                        }
-                    }
-                    boolean isConsumedHere = consumed.values().stream()
-                            .anyMatch(each -> each.group().id() == found.id());
-                    return !isConsumedHere || heartbeat(connection);
-                }))
-                .thenAccept(done -> {});
+    /** Makes the local members of a group resume at offsets that were just set. Session thread only. */
+    void onOffsetsSet(Connection connection, Group group) throws SQLException {
+        if (consumed.values().stream().anyMatch(each -> each.group().id() == group.id())) {
+            heartbeat(connection);
+        }
     }
 
     void close() {

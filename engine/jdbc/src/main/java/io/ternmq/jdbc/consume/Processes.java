@@ -5,14 +5,11 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcNames;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +23,7 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +63,13 @@ final class Processes {
                     options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
             return new Registration(
                     options.group(), options.mode(), name, filters, lane, options.ordered() && !lane.isEmpty());
+        }
+
+        private static List<Registration> parseAll(String text) {
+            return text.lines()
+                    .filter(line -> !line.isBlank())
+                    .map(Registration::parse)
+                    .toList();
         }
 
         private static Registration parse(String line) {
@@ -154,25 +159,11 @@ final class Processes {
     }
 
     private void register(Connection connection, String text) throws SQLException {
-        String update = dialect.sql("UPDATE tern_process SET members = ? WHERE id = ?");
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-            statement.setString(1, text);
-            statement.setString(2, id);
-            if (statement.executeUpdate() == 0) {
-                insert(connection, text);
-            }
+        if (dialect.update(connection, "UPDATE tern_process SET members = ? WHERE id = ?", text, id) == 0) {
+            String insert = "INSERT INTO tern_process (id, until, members) VALUES (?, $now + ?, ?)";
+            dialect.insertIfAbsent(connection, insert, id, lease.toMillis(), text);
         }
         boolean unused = dialect.heartbeat(connection, id, lease.toMillis());
-    }
-
-    private void insert(Connection connection, String text) throws SQLException {
-        String insert = dialect.insertIgnore("INSERT INTO tern_process (id, until, members) VALUES (?, $now + ?, ?)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setString(1, id);
-            statement.setLong(2, lease.toMillis());
-            statement.setString(3, text);
-            statement.executeUpdate();
-        }
     }
 
     void refresh(Connection connection) throws SQLException {
@@ -181,27 +172,18 @@ final class Processes {
 
     /** @param onTime receives the database's time */
     private List<Row> read(Connection connection, LongConsumer onTime) throws SQLException {
-        List<Row> rows = new ArrayList<>();
-        String select = dialect.sql("SELECT id, members, until, $now FROM $present ORDER BY id");
-        long nowMs = 0;
-        try (PreparedStatement statement = connection.prepareStatement(select);
-                ResultSet found = statement.executeQuery()) {
-            while (found.next()) {
-                nowMs = found.getLong(4);
-                if (found.getLong(3) > nowMs) {
-                    List<Registration> members = found.getString(2)
-                            .lines()
-                            .filter(line -> !line.isBlank())
-                            .map(Registration::parse)
-                            .toList();
-                    rows.add(new Row(found.getString(1), members));
-                }
-            }
+        record Stored(String id, String members, long untilMs, long nowMs) {}
+        List<Stored> all = dialect.query(
+                connection,
+                "SELECT id, members, until, $now FROM $present ORDER BY id",
+                row -> new Stored(row.getString(1), row.getString(2), row.getLong(3), row.getLong(4)));
+        if (!all.isEmpty()) {
+            onTime.accept(all.get(all.size() - 1).nowMs());
         }
-        if (nowMs > 0) {
-            onTime.accept(nowMs);
-        }
-        return rows;
+        return all.stream()
+                .filter(each -> each.untilMs() > each.nowMs())
+                .map(each -> new Row(each.id(), Registration.parseAll(each.members())))
+                .toList();
     }
 
     /** Reads the lanes that have a live consumer of a topic, each with whether it is consumed in order. */
@@ -242,9 +224,9 @@ final class Processes {
                 .removeIf(topic -> JdbcNames.isOfGroup(topic.getKey())
                         || topic.getValue().values().stream().allMatch(ids -> ids.size() == 1));
         List<String> reasons = new ArrayList<>();
-        String select = dialect.sql("SELECT partitions FROM tern_topic WHERE name = ?");
+        String select = "SELECT partitions FROM tern_topic WHERE name = ?";
         for (Map.Entry<String, Map<String, Set<String>>> topic : consuming.entrySet()) {
-            for (int partitions : Statements.query(connection, select, row -> row.getInt(1), topic.getKey())) {
+            for (int partitions : dialect.query(connection, select, row -> row.getInt(1), topic.getKey())) {
                 topic.getValue().forEach((group, ids) -> {
                     if (ids.size() > partitions) {
                         reasons.add("idle consumers: " + ids.size() + " processes of group '"
@@ -259,11 +241,7 @@ final class Processes {
     }
 
     void leave(Connection connection) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(dialect.sql("DELETE FROM tern_process WHERE id = ?"))) {
-            statement.setString(1, id);
-            statement.executeUpdate();
-        }
+        dialect.update(connection, "DELETE FROM tern_process WHERE id = ?", id);
     }
 
     /**
@@ -285,23 +263,18 @@ final class Processes {
 
     /** Throws {@link InvalidRequestException} if a member in another process has a different filter. */
     void requireSameFilters(Registration member) {
-        alive.stream()
-                .filter(row -> !row.id().equals(id))
-                .flatMap(row -> row.members().stream())
-                .forEach(member::requireSameFilters);
+        others().forEach(member::requireSameFilters);
     }
 
     /** Returns the names of a group's members in other processes. */
     Set<String> othersIn(String group) {
-        Set<String> names = new TreeSet<>();
-        for (Row row : alive) {
-            if (!row.id().equals(id)) {
-                row.members().stream()
-                        .filter(each -> each.group().equals(group))
-                        .forEach(each -> names.add(each.name()));
-            }
-        }
-        return names;
+        return others().filter(each -> each.group().equals(group))
+                .map(Registration::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Stream<Registration> others() {
+        return alive.stream().filter(row -> !row.id().equals(id)).flatMap(row -> row.members().stream());
     }
 
     /** Returns the members in all live processes. */
@@ -312,10 +285,7 @@ final class Processes {
                 .toList();
     }
 
-    /** Returns the ids of the live processes. */
-    Set<String> ids() {
-        Set<String> ids = new HashSet<>();
-        alive.forEach(row -> ids.add(row.id()));
-        return ids;
+    boolean isAlive(String process) {
+        return alive.stream().anyMatch(row -> row.id().equals(process));
     }
 }

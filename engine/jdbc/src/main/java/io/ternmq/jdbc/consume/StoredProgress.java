@@ -3,7 +3,6 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -51,9 +50,10 @@ public record StoredProgress(long next, List<Pending> pending) {
         dialect.mergeCheckpoint(connection, group, part);
         String key = " WHERE grp = " + group + " AND part = " + part;
         record Stored(long epoch, long mark, String open, long done) {}
-        Stored stored = Statements.query(
+        Stored stored = dialect
+                .query(
                         connection,
-                        dialect.sql("SELECT epoch, mark, open, done FROM tern_claim" + key),
+                        "SELECT epoch, mark, open, done FROM tern_claim" + key,
                         row -> new Stored(row.getLong(1), row.getLong(2), row.getString(3), row.getLong(4)))
                 .stream()
                 .findFirst()
@@ -73,14 +73,7 @@ public record StoredProgress(long next, List<Pending> pending) {
                 + " AND epoch = ? AND open = ?";
         long done = left.isEmpty() ? next : left.get(0).pos;
         String open = UnackedText.write(next, text.hiddenMs(), left);
-        if (Statements.update(
-                        connection,
-                        dialect.sql(update),
-                        done,
-                        Math.max(stored.mark(), next),
-                        open,
-                        stored.epoch(),
-                        stored.open())
+        if (dialect.update(connection, update, done, Math.max(stored.mark(), next), open, stored.epoch(), stored.open())
                 == 0) {
             throw changed();
         }

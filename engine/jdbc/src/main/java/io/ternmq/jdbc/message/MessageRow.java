@@ -1,16 +1,16 @@
 package io.ternmq.jdbc.message;
 
 import io.ternmq.Partition;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +27,18 @@ import org.jspecify.annotations.Nullable;
 public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<String, String> all, byte[] body) {
     private static final int ENTRY_BYTES = 130;
 
-    /**
-     * Creates a row from column values.
-     *
-     * @param props the properties as JSON
-     */
+    /** @param props the properties as JSON */
     public static MessageRow of(long pos, String id, long sentMs, long storedMs, String props, byte[] body) {
         Map<String, String> all = PropertiesJson.read(props);
         String longId = all.get(PropertyNames.UNIQUE_KEY);
         String whole = longId != null && NewMessage.idColumn(longId).equals(id) ? longId : id;
         return new MessageRow(pos, whole, sentMs, storedMs, all, body);
+    }
+
+    /** Reads the columns {@code seq, id, sent_at, props, body} of {@code tern_waiting}, from the third column on. */
+    public static MessageRow readWaiting(ResultSet row) throws SQLException {
+        long sentMs = row.getLong(5);
+        return of(row.getLong(3), row.getString(4), sentMs, sentMs, row.getString(6), row.getBytes(7));
     }
 
     /** Returns about how much heap it takes. */
@@ -76,7 +78,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 pos,
                 id,
                 body,
-                marks(),
+                StoredMessage.SenderHeaders.of(all),
                 userProperties,
                 attempt + number(all.get(PropertyNames.RECONSUME_TIME)),
                 Instant.ofEpochMilli(sentMs),
@@ -93,16 +95,6 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
     public boolean isFor(String group) {
         String only = all.get(PropertyNames.RETRY_GROUP);
         return only == null || only.equals(group);
-    }
-
-    private StoredMessage.SenderHeaders marks() {
-
-        return new StoredMessage.SenderHeaders(
-                MessageKeys.split(all.get(PropertyNames.KEYS)),
-                Optional.ofNullable(all.get(PropertyNames.TAGS)),
-                Optional.ofNullable(all.get(PropertyNames.SHARDING_KEY)),
-                Optional.ofNullable(all.get(PropertyNames.LANE)),
-                number(all.get(PropertyNames.PRIORITY)));
     }
 
     private static int number(@Nullable String text) {

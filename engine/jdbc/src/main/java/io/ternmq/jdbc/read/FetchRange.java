@@ -8,4 +8,13 @@ import io.ternmq.jdbc.topic.JdbcPartition;
  * @param from the first offset
  * @param count the maximum number of messages
  */
-public record FetchRange(JdbcPartition part, long from, int count) {}
+public record FetchRange(JdbcPartition part, long from, int count) {
+    /** Returns the first offset that retention has kept. */
+    long begin() {
+        return Math.max(from, part.begin());
+    }
+
+    String table() {
+        return part.spanOf(from).table();
+    }
+}

@@ -145,6 +145,9 @@ public final class LogPoller {
     }
 
     private synchronized void submitPoll() {
+        if (isSubmitted) {
+            return;
+        }
         isSubmitted = true;
         try {
             session.execute(this::poll);
@@ -253,8 +256,7 @@ public final class LogPoller {
             return false;
         }
         long first = rows.get(0).pos();
-        boolean isMissing = first > Math.max(range.from(), range.part().begin());
-        if (isMissing && !isLost(subscriber, range, first)) {
+        if (first > range.begin() && !isLost(subscriber, range, first)) {
             return false;
         }
         missingSince.remove(subscriber);
@@ -290,29 +292,19 @@ public final class LogPoller {
             boolean isBehind = jdbcPartition.log() < newest;
             boolean isPastSpan = range.from() >= jdbcPartition.begin() && !missingSince.isEmpty();
             if (isBehind || isPastSpan) {
-                session.call("refreshing topic '" + jdbcPartition.partition().topic() + "'", connection -> {
-                    jdbcTopics.refresh(connection, jdbcPartition.partition().topic());
-                    return true;
-                });
+                String topic = jdbcPartition.partition().topic();
+                session.call("refreshing topic '" + topic + "'", connection -> jdbcTopics.refresh(connection, topic));
             }
         }
     }
 
-    private void scheduleNext(boolean found) {
+    private synchronized void scheduleNext(boolean found) {
         if (found) {
-            synchronized (this) {
-                pause = FIRST_PAUSE;
-                if (!isSubmitted) {
-                    submitPoll();
-                }
-            }
+            pause = FIRST_PAUSE;
+            submitPoll();
         } else {
-            Duration now;
-            synchronized (this) {
-                now = pause;
-                pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
-            }
-            later(now);
+            later(pause);
+            pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
         }
     }
 
@@ -324,9 +316,7 @@ public final class LogPoller {
             next = schedule.apply(after, () -> {
                 synchronized (this) {
                     next = null;
-                    if (!isSubmitted) {
-                        submitPoll();
-                    }
+                    submitPoll();
                 }
             });
         }

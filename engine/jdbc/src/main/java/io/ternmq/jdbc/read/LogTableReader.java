@@ -5,11 +5,9 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -40,56 +38,37 @@ public final class LogTableReader {
      */
     record FetchResult(long log, List<List<MessageRow>> rows) {}
 
-    private FetchResult fetch(Connection connection, List<FetchRange> ranges) throws SQLException {
-        return fetch(connection, ranges, Long.MAX_VALUE);
-    }
-
     /**
      * Fetches several ranges with one statement. Each range is read from a single log table.
      *
      * @param bytesMax the result ends with the row that exceeds this much heap, and has no entry for later ranges
      */
     FetchResult fetch(Connection connection, List<FetchRange> ranges, long bytesMax) throws SQLException {
-        List<Span> spans = new ArrayList<>();
         StringBuilder text = new StringBuilder(
                 "SELECT -1 AS want, max(number) AS pos, NULL AS id, 0 AS sent_at, 0 AS stored_at, NULL AS props, 0 AS size,"
                         + " NULL AS body FROM tern_logs");
+        List<Object> values = new ArrayList<>();
+        List<List<Found>> found = new ArrayList<>();
         for (FetchRange range : ranges) {
-            Span span = range.part().spanOf(range.from());
-            spans.add(span);
             text.append(
                     " UNION ALL (SELECT ?, pos, id, sent_at, stored_at, props, octet_length(body), CASE WHEN octet_length(body) <= ");
-            text.append(BODY_INLINE_MAX).append(" THEN body END FROM ").append(table(span));
+            text.append(BODY_INLINE_MAX).append(" THEN body END FROM ").append(range.table());
             text.append(" WHERE part = ? AND pos >= ? AND pos < ? ORDER BY pos)");
+            values.addAll(List.of(found.size(), range.part().id(), range.begin(), range.begin() + range.count()));
+            found.add(new ArrayList<>());
         }
-        List<List<Found>> found = new ArrayList<>();
-        ranges.forEach(range -> found.add(new ArrayList<>()));
         long log = 0;
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text.toString()))) {
-            int index = 1;
-            for (int i = 0; i < ranges.size(); i++) {
-                FetchRange range = ranges.get(i);
-                long begin = Math.max(range.from(), range.part().begin());
-                statement.setInt(index++, i);
-                statement.setInt(index++, range.part().id());
-                statement.setLong(index++, begin);
-                statement.setLong(index++, begin + range.count());
-            }
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    int range = rows.getInt(1);
-                    if (range < 0) {
-                        log = rows.getLong(2);
-                    } else {
-                        found.get(range).add(Found.of(rows));
-                    }
-                }
+        for (Found row : dialect.query(connection, text.toString(), Found::of, values.toArray())) {
+            if (row.range() < 0) {
+                log = row.pos();
+            } else {
+                found.get(row.range()).add(row);
             }
         }
         List<List<MessageRow>> rows = new ArrayList<>();
         long bytesLeft = bytesMax;
         for (int i = 0; i < ranges.size() && bytesLeft > 0; i++) {
-            rows.add(contiguous(connection, ranges.get(i).part(), spans.get(i), found.get(i), bytesLeft));
+            rows.add(contiguous(connection, ranges.get(i), found.get(i), bytesLeft));
             bytesLeft -= rows.get(i).stream().mapToLong(MessageRow::heapBytes).sum();
         }
         return new FetchResult(log, rows);
@@ -98,10 +77,18 @@ public final class LogTableReader {
     /** A row whose body may not be loaded yet. */
     @SuppressWarnings("ArrayRecordComponent") // read once, never compared
     private record Found(
-            long pos, String id, long sentMs, long storedMs, String props, long size, byte @Nullable [] body) {
+            int range,
+            long pos,
+            String id,
+            long sentMs,
+            long storedMs,
+            String props,
+            long size,
+            byte @Nullable [] body) {
 
         static Found of(ResultSet row) throws SQLException {
             return new Found(
+                    row.getInt(1),
                     row.getLong(2),
                     row.getString(3),
                     row.getLong(4),
@@ -113,8 +100,7 @@ public final class LogTableReader {
     }
 
     /** Stops at the first gap, because MariaDB may make commits visible out of order. */
-    private List<MessageRow> contiguous(
-            Connection connection, JdbcPartition jdbcPartition, Span span, List<Found> found, long heapBytesMax)
+    private List<MessageRow> contiguous(Connection connection, FetchRange range, List<Found> found, long heapBytesMax)
             throws SQLException {
         found.sort(Comparator.comparingLong(Found::pos));
         List<MessageRow> rows = new ArrayList<>(found.size());
@@ -129,7 +115,14 @@ public final class LogTableReader {
             }
             byte[] body = each.body();
             if (body == null) {
-                body = body(connection, jdbcPartition, span, each.pos());
+                String select = "SELECT body FROM " + range.table() + " WHERE part = ? AND pos = ?";
+                body = dialect.first(
+                                connection,
+                                select,
+                                row -> row.getBytes(1),
+                                range.part().id(),
+                                each.pos())
+                        .orElse(null);
             }
             if (body == null) { // the log table that held this row was just emptied
                 break;
@@ -140,26 +133,11 @@ public final class LogTableReader {
         return rows;
     }
 
-    private byte @Nullable [] body(Connection connection, JdbcPartition jdbcPartition, Span span, long position)
-            throws SQLException {
-        String select = dialect.sql("SELECT body FROM " + table(span) + " WHERE part = ? AND pos = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, jdbcPartition.id());
-            statement.setLong(2, position);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? row.getBytes(1) : null;
-            }
-        }
-    }
-
     /** Reads contiguous rows from one log table; empty if the first requested row is not there yet. */
     public List<MessageRow> read(Connection connection, FetchRange range) throws SQLException {
-        List<MessageRow> rows = fetch(connection, List.of(range)).rows().get(0);
-        return rows.isEmpty()
-                        || rows.get(0).pos()
-                                > Math.max(range.from(), range.part().begin())
-                ? List.of()
-                : rows;
+        List<MessageRow> rows =
+                fetch(connection, List.of(range), Long.MAX_VALUE).rows().get(0);
+        return rows.isEmpty() || rows.get(0).pos() > range.begin() ? List.of() : rows;
     }
 
     /** Reads one message; null if it was deleted. */
@@ -168,24 +146,17 @@ public final class LogTableReader {
         if (position < jdbcPartition.begin()) {
             return null;
         }
-        List<MessageRow> rows = fetch(connection, List.of(new FetchRange(jdbcPartition, position, 1)))
-                .rows()
-                .get(0);
+        List<MessageRow> rows = read(connection, new FetchRange(jdbcPartition, position, 1));
         return rows.isEmpty() ? null : rows.get(0);
     }
 
     /** Returns a partition's first offset and its exclusive end offset. */
     public OffsetRange range(Connection connection, JdbcPartition jdbcPartition) throws SQLException {
         Span last = jdbcPartition.last();
-        String select = dialect.sql("SELECT max(pos) FROM " + table(last) + " WHERE part = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, jdbcPartition.id());
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                long max = row.getLong(1);
-                return new OffsetRange(jdbcPartition.begin(), row.wasNull() ? last.begin() : max + 1);
-            }
-        }
+        String select = "SELECT coalesce(max(pos) + 1, ?) FROM " + last.table() + " WHERE part = ?";
+        long end = dialect.number(connection, select, last.begin(), jdbcPartition.id())
+                .orElseThrow();
+        return new OffsetRange(jdbcPartition.begin(), end);
     }
 
     /**
@@ -211,15 +182,9 @@ public final class LogTableReader {
 
     /** Returns when a message was stored, by the database clock; {@link Long#MIN_VALUE} if it was deleted. */
     public long storedMs(Connection connection, JdbcPartition jdbcPartition, long position) throws SQLException {
-        String select = dialect.sql(
-                "SELECT stored_at FROM " + table(jdbcPartition.spanOf(position)) + " WHERE part = ? AND pos = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, jdbcPartition.id());
-            statement.setLong(2, position);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? row.getLong(1) : Long.MIN_VALUE;
-            }
-        }
+        String select =
+                "SELECT stored_at FROM " + jdbcPartition.spanOf(position).table() + " WHERE part = ? AND pos = ?";
+        return dialect.number(connection, select, jdbcPartition.id(), position).orElse(Long.MIN_VALUE);
     }
 
     /**
@@ -232,14 +197,8 @@ public final class LogTableReader {
     public @Nullable AppendPosition find(
             Connection connection, JdbcPartition jdbcPartition, NewMessage message, LongSupplier sentAgoMs)
             throws SQLException {
-        String lock = dialect.sql("SELECT $now FROM tern_part WHERE id = ? FOR UPDATE");
-        long nowMs;
-        try (PreparedStatement statement = connection.prepareStatement(lock)) {
-            statement.setInt(1, jdbcPartition.id());
-            try (ResultSet row = statement.executeQuery()) {
-                nowMs = row.next() ? row.getLong(1) : 0;
-            }
-        }
+        String lock = "SELECT $now FROM tern_part WHERE id = ? FOR UPDATE";
+        long nowMs = dialect.number(connection, lock, jdbcPartition.id()).orElse(0L);
         // applications may choose ids, so an earlier message may have the same one
         return findSince(
                 connection,
@@ -270,18 +229,14 @@ public final class LogTableReader {
             if (jdbcPartition.endOf(span) <= from) {
                 continue;
             }
-            String select = dialect.sql("SELECT pos, stored_at FROM " + table(span) + " WHERE part = "
-                    + jdbcPartition.id() + " AND pos >= " + from + " AND " + condition + " LIMIT 1");
-            List<AppendPosition> found = Statements.query(
+            String select = "SELECT pos, stored_at FROM " + span.table() + " WHERE part = " + jdbcPartition.id()
+                    + " AND pos >= " + from + " AND " + condition + " LIMIT 1";
+            List<AppendPosition> found = dialect.query(
                     connection, select, row -> new AppendPosition(row.getLong(1), row.getLong(2)), values);
             if (!found.isEmpty()) {
                 return found.get(0);
             }
         }
         return null;
-    }
-
-    private static String table(Span span) {
-        return "tern_log_" + span.log() % Dialect.LOG_TABLES;
     }
 }

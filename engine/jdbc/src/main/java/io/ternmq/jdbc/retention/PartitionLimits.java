@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.retention;
 
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -72,8 +71,7 @@ final class PartitionLimits {
         for (boolean mayGoOn = true; counted < end && mayGoOn; mayGoOn = hasTime.getAsBoolean()) {
             long to = Math.min(Math.min(end, counted + ROWS), part.endOf(part.spanOf(counted)));
             String sum = "SELECT coalesce(sum(" + BYTES + "), 0)" + from(part, counted);
-            bytes += Statements.query(connection, dialect.sql(sum), row -> row.getLong(1), part.id(), counted, to)
-                    .get(0);
+            bytes += dialect.number(connection, sum, part.id(), counted, to).orElseThrow();
             counted = to;
         }
         for (boolean mayGoOn = true; mayGoOn && (first < from || bytes > bytesMax); mayGoOn &= hasTime.getAsBoolean()) {
@@ -101,11 +99,10 @@ final class PartitionLimits {
     private List<Value> read(Connection connection, JdbcPartition part, String column, long from, long to, int countMax)
             throws SQLException {
         String select = "SELECT pos, " + column + from(part, from) + " ORDER BY pos LIMIT " + countMax;
-        return Statements.query(
-                connection, dialect.sql(select), row -> new Value(row.getLong(1), row.getLong(2)), part.id(), from, to);
+        return dialect.query(connection, select, row -> new Value(row.getLong(1), row.getLong(2)), part.id(), from, to);
     }
 
     private static String from(JdbcPartition part, long offset) {
-        return " FROM " + PartitionSpans.table(part.spanOf(offset).log()) + " WHERE part = ? AND pos >= ? AND pos < ?";
+        return " FROM " + part.spanOf(offset).table() + " WHERE part = ? AND pos >= ? AND pos < ?";
     }
 }

@@ -1,14 +1,12 @@
 package io.ternmq.jdbc.retention;
 
-import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.Span;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +29,14 @@ final class PartitionSpans {
 
     /** A partition's row as it was read. */
     record Row(int topic, JdbcPartition part, String earlier, TopicRetention retention) {
+        static Row of(ResultSet row) throws SQLException {
+            return new Row(
+                    row.getInt(7),
+                    JdbcPartition.read(row),
+                    row.getString(6),
+                    TopicRetention.of(StoredAttributes.read(row, 8)));
+        }
+
         boolean isPinned() {
             return part.log() >= PINNED;
         }
@@ -38,26 +44,13 @@ final class PartitionSpans {
 
     PartitionSpans(Dialect dialect) {
         this.dialect = dialect;
-        this.select = "SELECT t.id, t.name, p.id, p.no, p.log, p.first, p.earlier, "
+        this.select = "SELECT " + JdbcPartition.COLUMNS + ", t.id, "
                 + new StoredAttributes(dialect, StoredAttributes.TOPICS).column("t.id")
                 + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
     }
 
     List<Row> where(Connection connection, String condition, Object... values) throws SQLException {
-        return Statements.query(
-                connection,
-                dialect.sql(select + condition + " ORDER BY p.id"),
-                row -> new Row(
-                        row.getInt(1),
-                        JdbcPartition.of(
-                                row.getInt(3),
-                                new Partition(row.getString(2), JdbcTopics.BROKER, row.getInt(4)),
-                                row.getLong(5),
-                                row.getLong(6),
-                                row.getString(7)),
-                        row.getString(7),
-                        TopicRetention.of(StoredAttributes.read(row, 8))),
-                values);
+        return dialect.query(connection, select + condition + " ORDER BY p.id", Row::of, values);
     }
 
     /**
@@ -90,22 +83,11 @@ final class PartitionSpans {
         Span last = spans.get(spans.size() - 1);
         String update = "UPDATE tern_part SET log = ?, first = ?, earlier = ?"
                 + " WHERE id = ? AND log = ? AND first = ? AND earlier = ?";
-        return Statements.update(
-                        connection,
-                        dialect.sql(update),
-                        last.log(),
-                        last.begin(),
-                        spans.subList(0, spans.size() - 1).stream()
-                                .map(span -> span.log() + ":" + span.begin())
-                                .collect(Collectors.joining(" ")),
-                        row.part().id(),
-                        row.part().log(),
-                        row.part().last().begin(),
-                        row.earlier())
-                == 1;
-    }
-
-    static String table(long log) {
-        return "tern_log_" + log % Dialect.LOG_TABLES;
+        String earlier = spans.subList(0, spans.size() - 1).stream()
+                .map(span -> span.log() + ":" + span.begin())
+                .collect(Collectors.joining(" "));
+        Span old = row.part().last();
+        Object[] values = {last.log(), last.begin(), earlier, row.part().id(), old.log(), old.begin(), row.earlier()};
+        return dialect.update(connection, update, values) == 1;
     }
 }

@@ -4,7 +4,6 @@ import io.ternmq.BusyException;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -109,16 +108,16 @@ public final class TopicExpiry {
 
     private Set<Integer> declaring(Connection connection) throws SQLException {
         String select = "SELECT name FROM tern_entry WHERE space = ? AND position(? IN value) > 0";
-        return new TreeSet<>(Statements.query(
+        return new TreeSet<>(dialect.query(
                 connection,
-                dialect.sql(select),
+                select,
                 row -> Integer.parseInt(row.getString(1)),
                 StoredAttributes.TOPICS,
                 "retention.".getBytes(StandardCharsets.UTF_8)));
     }
 
     private List<Integer> numbers(Connection connection, String select, Object... values) throws SQLException {
-        return Statements.query(connection, dialect.sql(select), row -> row.getInt(1), values);
+        return dialect.query(connection, select, row -> row.getInt(1), values);
     }
 
     /** Applies a changed retention setting. The rows are deleted later, by {@link #enforce}. */
@@ -136,9 +135,8 @@ public final class TopicExpiry {
      */
     private void excludeEarlierVersions(Connection connection) throws SQLException {
         String insert = "INSERT INTO tern_chore (name, until) VALUES (?, $now + " + LEASE_MS + ")";
-        Statements.update(connection, dialect.insertIgnore(insert), LEASE);
-        Statements.update(
-                connection, dialect.sql("UPDATE tern_chore SET until = ? WHERE name = 'keep'"), Long.MAX_VALUE);
+        dialect.insertIfAbsent(connection, insert, LEASE);
+        dialect.update(connection, "UPDATE tern_chore SET until = ? WHERE name = 'keep'", Long.MAX_VALUE);
     }
 
     /**
@@ -220,11 +218,7 @@ public final class TopicExpiry {
         String select = "SELECT g.name, c.part, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
                 + " JOIN tern_grp g ON g.id = c.grp WHERE p.topic = ?";
         Map<String, Map<Integer, Long>> offsets = new HashMap<>();
-        Statements.query(
-                        connection,
-                        dialect.sql(select),
-                        row -> new Claim(row.getString(1), row.getInt(2), row.getLong(3)),
-                        topic)
+        dialect.query(connection, select, row -> new Claim(row.getString(1), row.getInt(2), row.getLong(3)), topic)
                 .forEach(claim -> offsets.computeIfAbsent(claim.group(), any -> new HashMap<>())
                         .put(claim.part(), claim.done()));
         return offsets;
@@ -238,8 +232,7 @@ public final class TopicExpiry {
         }
         Map<String, Map<Integer, Long>> offsets =
                 committed(connection, rows.get(0).topic());
-        long nowMs = Statements.query(connection, dialect.sql("SELECT $now"), row -> row.getLong(1))
-                .get(0);
+        long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<ExpiredRows.Count> lost = new ArrayList<>();
         boolean isDone = true;
         for (Row row : rows) {
@@ -348,16 +341,16 @@ public final class TopicExpiry {
             return true;
         }
         for (int number = 0; number < Dialect.LOG_TABLES; number++) {
-            String rows = " FROM " + PartitionSpans.table(number) + " WHERE part = ? AND pos >= ? AND pos < ?";
-            String select = dialect.sql("SELECT pos" + rows + " ORDER BY pos LIMIT 1");
+            String rows = " FROM " + Dialect.logTable(number) + " WHERE part = ? AND pos >= ? AND pos < ?";
+            String select = "SELECT pos" + rows + " ORDER BY pos LIMIT 1";
             for (long from = 0; from < part.begin(); ) {
                 List<Long> next =
-                        Statements.query(connection, select, row -> row.getLong(1), part.id(), from, part.begin());
+                        dialect.query(connection, select, row -> row.getLong(1), part.id(), from, part.begin());
                 if (next.isEmpty()) {
                     break;
                 }
                 from = Math.min(part.begin(), next.get(0) + ROWS);
-                Statements.update(connection, dialect.sql("DELETE" + rows), part.id(), next.get(0), from);
+                dialect.update(connection, "DELETE" + rows, part.id(), next.get(0), from);
                 if (!hasTime.getAsBoolean()) {
                     return false;
                 }

@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.schedule;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.Message;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.TernMQException;
@@ -17,10 +16,8 @@ import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcNames;
-import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
@@ -28,6 +25,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -203,31 +201,18 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
 
     @Override
     public boolean send(String name, Stored before, Stored after, TickMessage message) {
-        PartitionMessage sent = translated(() -> new PartitionMessage(
-                partition(
-                                Awaiting.get(topics.find(message.topic())
-                                        .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic()))),
-                                message.properties())
-                        .id(),
-                MessageRows.create(message.id(), message.sentMs(), message.properties(), message.body())));
+        PartitionMessage sent = translated(() -> {
+            JdbcTopic topic = Awaiting.get(topics.find(message.topic())
+                    .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic())));
+            return new PartitionMessage(
+                    topic.route(selector, List.of(), message.properties()).id(),
+                    MessageRows.create(message.id(), message.sentMs(), message.properties(), message.body()));
+        });
         Entry entry = entry(name, after);
         long expected = knownVersion(name);
         boolean isStored = write(entry, connection -> rows.putAndSend(connection, SPACE, entry, expected, sent));
         relay.expect();
         return isStored;
-    }
-
-    private JdbcPartition partition(JdbcTopic topic, Map<String, String> properties) {
-        Message routed = Message.to(topic.name());
-        String orderingGroup = properties.get(PropertyNames.SHARDING_KEY);
-        if (orderingGroup != null) {
-            routed = routed.orderingGroup(orderingGroup);
-        } else if (topic.isPrioritized()) {
-            return topic.ofPriority(properties.getOrDefault(PropertyNames.PRIORITY, ""));
-        }
-        return topic.parts()
-                .get(selector.select(routed, topic.partitions().subList(0, topic.writable()))
-                        .id());
     }
 
     private boolean write(Entry entry, Session.Work<Boolean> work) {

@@ -51,10 +51,8 @@ public final class PrintSchema {
         for (int version = from + 1; version <= SchemaScripts.newest(family); version++) {
             int number = 0;
             for (String statement : SchemaScripts.statements(family, version, prefix)) {
-                if (!SchemaScripts.isComment(statement)) {
-                    script.append(changeSet(prefix + version + '-' + ++number, statement));
-                    script.append("\n\n");
-                }
+                script.append(changeSet(prefix + version + '-' + ++number, statement))
+                        .append("\n\n");
             }
         }
         return script.toString();

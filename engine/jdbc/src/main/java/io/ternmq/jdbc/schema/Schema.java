@@ -3,8 +3,8 @@ package io.ternmq.jdbc.schema;
 import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class Schema {
         this.dialect = dialect;
         this.prefix = prefix;
         this.newest = SchemaScripts.newest(dialect.family());
-        this.isPostgres = dialect.family().equals("postgresql");
+        this.isPostgres = !dialect.isMySql();
     }
 
     /**
@@ -75,7 +75,7 @@ public final class Schema {
             }
             return version;
         } catch (SQLException e) {
-            throw failure(e);
+            throw SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
         }
     }
 
@@ -89,10 +89,6 @@ public final class Schema {
                         ? ", and consuming slows down while a transaction stays open for hours"
                         : ", and its stored procedures are missing or may not be executed, so the queue needs"
                                 + " allowMultiQueries");
-    }
-
-    private RuntimeException failure(SQLException e) {
-        return SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
     }
 
     private String printCommand(int version) {
@@ -143,9 +139,10 @@ public final class Schema {
     }
 
     private int version(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(dialect.sql("SELECT max(number) FROM tern_version"))) {
-            return row.next() ? row.getInt(1) : 0;
+        try {
+            return dialect.number(connection, "SELECT max(number) FROM tern_version")
+                    .orElseThrow()
+                    .intValue();
         } catch (SQLException e) {
             if (SqlFailures.isMissingTable(e)) {
                 return 0;
@@ -191,30 +188,25 @@ public final class Schema {
      * behind a connection pooler in transaction mode.
      */
     private void upgradePostgres(Connection connection) throws SQLException {
-        connection.setAutoCommit(false);
+        int from = SqlTransaction.run(connection, this::runPostgresScripts);
+        if (from < newest) {
+            LOG.info("Created version {} of the schema '{}…'", newest, prefix);
+        }
+    }
+
+    /** Returns the version before the upgrade. */
+    private int runPostgresScripts(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             lock(statement);
-            boolean exists;
-            try (ResultSet row = statement.executeQuery(dialect.sql("SELECT to_regclass('tern_version')"))) {
-                exists = row.next() && row.getString(1) != null;
-            }
+            boolean exists = dialect.number(connection, "SELECT 1 WHERE to_regclass('tern_version') IS NOT NULL")
+                    .isPresent();
             int from = exists ? version(connection) : 0;
             for (int next = from + 1; next <= newest; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
-                    if (!SchemaScripts.isComment(text)) {
-                        statement.execute(text);
-                    }
+                    statement.execute(text);
                 }
             }
-            connection.commit();
-            if (from < newest) {
-                LOG.info("Created version {} of the schema '{}…'", newest, prefix);
-            }
-        } finally {
-            if (!connection.isClosed()) {
-                connection.rollback();
-                connection.setAutoCommit(true);
-            }
+            return from;
         }
     }
 
@@ -244,7 +236,7 @@ public final class Schema {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
                     // Skip the only procedure of version 1. The engine does not need it, and version 2 replaces it.
                     boolean isReplaced = next == 1 && text.contains("CREATE PROCEDURE");
-                    if (!SchemaScripts.isComment(text) && !isReplaced) {
+                    if (!isReplaced) {
                         runIdempotent(statement, text);
                     }
                 }

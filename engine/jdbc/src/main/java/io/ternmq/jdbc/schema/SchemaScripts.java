@@ -41,7 +41,10 @@ final class SchemaScripts {
         List<String> statements = new ArrayList<>();
         for (String text : read(family + '-' + version + ".sql").split("\n\n", -1)) {
             String statement = text.strip().replace(Dialect.PREFIX, prefix);
-            if (statement.contains(LOG_NUMBER) && !isComment(statement)) {
+            if (isComment(statement)) {
+                continue;
+            }
+            if (statement.contains(LOG_NUMBER)) {
                 for (int i = 0; i < Dialect.LOG_TABLES; i++) {
                     statements.add(statement.replace(LOG_NUMBER, Integer.toString(i)));
                 }
@@ -52,7 +55,7 @@ final class SchemaScripts {
         return statements;
     }
 
-    static boolean isComment(String statement) {
+    private static boolean isComment(String statement) {
         return statement.lines().allMatch(line -> line.startsWith("--"));
     }
 

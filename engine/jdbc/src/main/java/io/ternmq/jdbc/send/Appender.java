@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,26 +55,16 @@ public final class Appender {
     /** How long to keep checking the outcome of a batch whose response was lost. */
     private static final long RESOLVE_NANOS = Duration.ofSeconds(10).toNanos();
 
+    private static final long RESOLVE_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
     private final Session session;
     private final Dialect dialect;
     private final JdbcTopics jdbcTopics;
     private final LogTableReader log;
     private final Wakeups wakeups;
-    private final Listener listener;
+    private final Runnable onStored;
     private final LongSupplier nanoTime;
     private final SendQueue<PendingSend> queue;
-
-    /** Notified when messages are stored. */
-    @FunctionalInterface
-    public interface Listener {
-
-        /**
-         * Called on the appender's thread.
-         *
-         * @param parts the ids of the partitions with new messages
-         */
-        void stored(Iterable<Integer> parts);
-    }
 
     /** One caller's messages for one partition, stored atomically. */
     private record PendingSend(
@@ -90,14 +81,14 @@ public final class Appender {
             JdbcTopics jdbcTopics,
             LogTableReader log,
             Wakeups wakeups,
-            Listener listener,
+            Runnable onStored,
             LongSupplier nanoTime) {
         this.session = session;
         this.dialect = dialect;
         this.jdbcTopics = jdbcTopics;
         this.log = log;
         this.wakeups = wakeups;
-        this.listener = listener;
+        this.onStored = onStored;
         this.nanoTime = nanoTime;
         this.queue = new SendQueue<>(session, dialect, BATCH_COUNT_MAX, this::store);
     }
@@ -144,10 +135,7 @@ public final class Appender {
 
     private void refreshTopic(String topic) {
         try {
-            session.call("refreshing topic '" + topic + "'", connection -> {
-                jdbcTopics.refresh(connection, topic);
-                return true;
-            });
+            session.call("refreshing topic '" + topic + "'", connection -> jdbcTopics.refresh(connection, topic));
         } catch (TernMQException e) {
             LOG.debug("Failed to refresh topic '{}': {}", topic, e.toString());
         }
@@ -211,7 +199,7 @@ public final class Appender {
                 }
             }
         });
-        listener.stored(firsts.keySet());
+        onStored.run();
         return moved;
     }
 
@@ -250,7 +238,7 @@ public final class Appender {
                 return resends > 0 ? store(number, batch, resends - 1) : storeIndividually(number, batch, lost);
             } catch (SQLException e) {
                 LOG.debug("The database is still unreachable: {}", e.toString());
-                Pauses.backOff();
+                LockSupport.parkNanos(RESOLVE_PAUSE_NANOS);
             }
         }
         fail(

@@ -13,6 +13,7 @@ import io.ternmq.jdbc.sql.PartitionMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -45,7 +46,7 @@ public final class DeduplicatedSends {
     private final Dialect dialect;
     private final JdbcTopics topics;
     private final WaitingMessages waiting;
-    private final Appender.Listener listener;
+    private final Runnable onStored;
     private final SentRows rows;
     private final SendQueue<Append> appends;
     private final SendQueue<Runnable> transactions;
@@ -63,13 +64,13 @@ public final class DeduplicatedSends {
             Dialect dialect,
             JdbcTopics topics,
             WaitingMessages waiting,
-            Appender.Listener listener) {
+            Runnable onStored) {
         this.appending = appending;
         this.transacting = transacting;
         this.dialect = dialect;
         this.topics = topics;
         this.waiting = waiting;
-        this.listener = listener;
+        this.onStored = onStored;
         this.rows = new SentRows(dialect);
         this.appends = new SendQueue<>(appending, dialect, Appender.BATCH_COUNT_MAX, this::store);
         this.transactions = new SendQueue<>(transacting, dialect, 1, batch -> batch.forEach(Runnable::run));
@@ -160,7 +161,7 @@ public final class DeduplicatedSends {
                                 Optional.empty()));
             }
         });
-        listener.stored(firsts.keySet());
+        onStored.run();
         for (Append each : batch) {
             if (known.keySet().containsAll(each.ids())) {
                 each.result().complete(each.ids().stream().map(known::get).toList());
@@ -231,17 +232,13 @@ public final class DeduplicatedSends {
     }
 
     private <T> T transaction(Connection connection, SentId id, Session.Work<T> work) throws SQLException {
-        connection.setAutoCommit(false);
         try {
-            rows.failIfHeld(connection, id);
-            T result = work.run(connection);
-            connection.commit();
-            return result;
+            return SqlTransaction.run(connection, open -> {
+                rows.failIfHeld(open, id);
+                return work.run(open);
+            });
         } catch (SQLException e) {
             throw busyIfLocked(e);
-        } finally {
-            connection.rollback();
-            connection.setAutoCommit(true);
         }
     }
 }

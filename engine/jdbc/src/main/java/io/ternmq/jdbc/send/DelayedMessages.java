@@ -3,10 +3,7 @@ package io.ternmq.jdbc.send;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +39,8 @@ public final class DelayedMessages {
             if (dueMs < fromMs) {
                 markAdvanced(connection, seq);
             }
-            String update = dialect.sql("UPDATE tern_waiting SET due = ? WHERE seq = ? AND id = ? AND half IS NULL");
-            return Statements.update(connection, update, dueMs, seq, id) == 1;
+            String update = "UPDATE tern_waiting SET due = ? WHERE seq = ? AND id = ? AND half IS NULL";
+            return dialect.update(connection, update, dueMs, seq, id) == 1;
         });
     }
 
@@ -53,12 +50,8 @@ public final class DelayedMessages {
      * cancelled.
      */
     private void markAdvanced(Connection connection, long seq) throws SQLException {
-        String insert = dialect.insertIgnore(
-                "INSERT INTO tern_once (grp, part, pos, since) VALUES (" + ADVANCED_GROUP + ", 0, ?, $now)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setLong(1, seq);
-            int unused = statement.executeUpdate();
-        }
+        String insert = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, 0, ?, $now)";
+        dialect.insertIfAbsent(connection, insert, ADVANCED_GROUP, seq);
     }
 
     /**
@@ -66,16 +59,9 @@ public final class DelayedMessages {
      * Empty if the message cannot have been due yet, which means that it was recalled.
      */
     public Optional<Long> deliveredSince(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        String select =
-                dialect.sql("SELECT since FROM tern_once WHERE grp = " + ADVANCED_GROUP + " AND part = 0 AND pos = ?");
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setLong(1, handle.seq());
-            try (ResultSet row = statement.executeQuery()) {
-                if (row.next()) {
-                    return Optional.of(Math.min(row.getLong(1), handle.dueMs()));
-                }
-            }
-        }
-        return clock.nowMs() >= handle.dueMs() ? Optional.of(handle.dueMs()) : Optional.empty();
+        String select = "SELECT since FROM tern_once WHERE grp = ? AND part = 0 AND pos = ?";
+        return dialect.number(connection, select, ADVANCED_GROUP, handle.seq())
+                .map(advancedMs -> Math.min(advancedMs, handle.dueMs()))
+                .or(() -> Optional.of(handle.dueMs()).filter(dueMs -> dueMs <= clock.nowMs()));
     }
 }

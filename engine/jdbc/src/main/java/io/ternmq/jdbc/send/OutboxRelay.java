@@ -6,9 +6,8 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +51,7 @@ public final class OutboxRelay {
     private final Session session;
     private final Dialect dialect;
     private final DatabaseClock clock;
-    private final Appender.Listener listener;
+    private final Runnable onStored;
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
@@ -67,37 +65,31 @@ public final class OutboxRelay {
     private boolean isFailing;
 
     /**
-     * @param listener notified when messages have been moved to the log
+     * @param onStored called when messages have been moved to the log
      * @param pauseMax the maximum poll interval
      */
     public OutboxRelay(
             Session session,
             Dialect dialect,
             DatabaseClock clock,
-            Appender.Listener listener,
+            Runnable onStored,
             BiFunction<Duration, Runnable, Scheduled> schedule,
             LongSupplier nanoTime,
             Duration pauseMax) {
         this.session = session;
         this.dialect = dialect;
         this.clock = clock;
-        this.listener = listener;
+        this.onStored = onStored;
         this.schedule = schedule;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
         this.nextFullScanNanos = nanoTime.getAsLong();
     }
 
-    public void start() {
-        expect();
-    }
-
     /** Polls soon and frequently for a while, because a message was sent that is due immediately. */
     public synchronized void expect() {
         pause = FIRST_PAUSE;
-        if (next == null || nextNanos - nanoTime.getAsLong() > pause.toNanos()) {
-            later(pause);
-        }
+        scheduleAtMost(pause);
     }
 
     /**
@@ -108,10 +100,7 @@ public final class OutboxRelay {
     public synchronized void expect(long dueMs) {
         // Cap the delay at the regular poll interval. While a poll is running, no other poll is scheduled, so the one
         // scheduled here may become the next poll.
-        Duration after = Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs())));
-        if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
-            later(after);
-        }
+        scheduleAtMost(Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs()))));
     }
 
     private synchronized void later(Duration after) {
@@ -228,32 +217,18 @@ public final class OutboxRelay {
         }
         if (moved >= 0) {
             movedDueMs = Math.max(movedDueMs, due.get(due.size() - 1).dueMs());
-            Set<Integer> parts = new TreeSet<>();
-            due.forEach(each -> parts.add(each.message().part()));
-            listener.stored(parts);
+            onStored.run();
         }
         return moved;
     }
 
     /** Reads the next page in the order of (due, seq), after the given position. */
     private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
-        List<Due> page = new ArrayList<>();
-        String select =
-                dialect.sql("SELECT w.seq, w.part, w.due, p.log FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
-                        + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
-                        + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX);
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setLong(1, fromMs);
-            statement.setLong(2, clock.nowMs() + pauseMax.toMillis());
-            statement.setLong(3, fromMs);
-            statement.setLong(4, afterSeq);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    page.add(
-                            new Due(new DueMessage(rows.getLong(1), rows.getInt(2)), rows.getLong(3), rows.getLong(4)));
-                }
-            }
-        }
-        return page;
+        String select = "SELECT w.seq, w.part, w.due, p.log FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
+                + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
+                + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX;
+        Statements.RowReader<Due> due =
+                row -> new Due(new DueMessage(row.getLong(1), row.getInt(2)), row.getLong(3), row.getLong(4));
+        return dialect.query(connection, select, due, fromMs, clock.nowMs() + pauseMax.toMillis(), fromMs, afterSeq);
     }
 }

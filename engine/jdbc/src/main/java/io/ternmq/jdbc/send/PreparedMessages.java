@@ -14,14 +14,12 @@ import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,33 +76,20 @@ public final class PreparedMessages {
     public CompletableFuture<HalfMessageHandle> prepare(
             JdbcPartition jdbcPartition, String group, String id, NewMessage message) {
         return waiting.put(jdbcPartition.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
-                .thenApply(seq -> new Half(seq, id, jdbcPartition.partition()));
+                .thenApply(
+                        seq -> new Half(this, new SendReceipt(id, jdbcPartition.partition(), seq, Optional.empty())));
     }
 
-    private final class Half implements HalfMessageHandle {
-        private final long seq;
-        private final String id;
-        private final Partition partition;
-
-        Half(long seq, String id, Partition partition) {
-            this.seq = seq;
-            this.id = id;
-            this.partition = partition;
-        }
-
-        @Override
-        public SendReceipt receipt() {
-            return new SendReceipt(id, partition, seq, Optional.empty());
-        }
-
+    private record Half(PreparedMessages owner, SendReceipt receipt) implements HalfMessageHandle {
         @Override
         public CompletableFuture<Void> end(Decision decision) {
-            return PreparedMessages.this.decide(partition, seq, id, decision).thenAccept(isDecided -> {
-                if (!isDecided) {
-                    throw new CompletionException(new OutcomeUnknownException(
-                            "message " + id + " was already committed or rolled back, perhaps by the checker"));
-                }
-            });
+            return owner.decide(receipt.partition(), receipt.offset(), receipt.id(), decision)
+                    .thenAccept(isDecided -> {
+                        if (!isDecided) {
+                            throw new OutcomeUnknownException("message " + receipt.id()
+                                    + " was already committed or rolled back, perhaps by the checker");
+                        }
+                    });
         }
     }
 
@@ -124,7 +109,16 @@ public final class PreparedMessages {
                 });
     }
 
-    private record Check(long seq, long dueMs, int checkCount, int part, Partition partition, MessageRow row) {}
+    private record Check(Partition partition, MessageRow row, long dueMs, int checkCount, int part) {
+        static Check of(ResultSet row) throws SQLException {
+            return new Check(
+                    JdbcPartition.partition(row),
+                    MessageRow.readWaiting(row),
+                    row.getLong(8),
+                    row.getInt(9),
+                    row.getInt(10));
+        }
+    }
 
     /**
      * Runs the transaction check for a group's overdue half messages.
@@ -151,7 +145,7 @@ public final class PreparedMessages {
         Decision decision = checker.apply(check.row().message(jdbcPartition, 1, 0));
         if (decision != Decision.UNKNOWN) {
             CompletableFuture<Boolean> unused =
-                    decide(check.partition(), check.seq(), check.row().id(), decision);
+                    decide(check.partition(), check.row().pos(), check.row().id(), decision);
         } else if (check.checkCount() + 1 >= CHECKS_MAX) {
             LOG.error(
                     "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in "
@@ -159,41 +153,21 @@ public final class PreparedMessages {
                     check.row().id(),
                     check.partition().topic(),
                     CHECKS_MAX,
-                    check.seq());
+                    check.row().pos());
         }
     }
 
     /** Claims the due checks, so that each one runs in only one process. */
     private List<Check> claimChecks(Connection connection, String group) throws SQLException {
-        List<Check> found = new ArrayList<>();
-        String select =
-                dialect.sql("SELECT w.seq, w.due, w.asked, w.part, w.id, w.sent_at, w.props, w.body, t.name, p.no"
-                        + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
-                        + " WHERE w.half = ? AND w.due <= $now ORDER BY w.due, w.seq LIMIT " + CHECK_BATCH_MAX);
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setString(1, group);
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    long sentMs = rows.getLong(6);
-                    MessageRow row = MessageRow.of(
-                            rows.getLong(1), rows.getString(5), sentMs, sentMs, rows.getString(7), rows.getBytes(8));
-                    Partition partition = new Partition(rows.getString(9), JdbcTopics.BROKER, rows.getInt(10));
-                    found.add(new Check(
-                            rows.getLong(1), rows.getLong(2), rows.getInt(3), rows.getInt(4), partition, row));
-                }
-            }
-        }
+        String select = "SELECT t.name, p.no, w.seq, w.id, w.sent_at, w.props, w.body, w.due, w.asked, w.part"
+                + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
+                + " WHERE w.half = ? AND w.due <= $now ORDER BY w.due, w.seq LIMIT " + CHECK_BATCH_MAX;
+        String update = "UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ?";
         List<Check> ours = new ArrayList<>();
-        String update = dialect.sql("UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ?");
-        for (Check each : found) {
-            try (PreparedStatement statement = connection.prepareStatement(update)) {
-                statement.setLong(
-                        1, each.checkCount() + 1 >= CHECKS_MAX ? NEVER_MS : clock.nowMs() + CHECK_INTERVAL_MS);
-                statement.setLong(2, each.seq());
-                statement.setLong(3, each.dueMs());
-                if (statement.executeUpdate() == 1) {
-                    ours.add(each);
-                }
+        for (Check each : dialect.query(connection, select, Check::of, group)) {
+            long nextMs = each.checkCount() + 1 >= CHECKS_MAX ? NEVER_MS : clock.nowMs() + CHECK_INTERVAL_MS;
+            if (dialect.update(connection, update, nextMs, each.row().pos(), each.dueMs()) == 1) {
+                ours.add(each);
             }
         }
         return ours;

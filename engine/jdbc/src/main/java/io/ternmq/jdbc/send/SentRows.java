@@ -4,7 +4,6 @@ import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SentId;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -23,7 +22,6 @@ public final class SentRows {
     private static final String KEY = " WHERE high = ? AND low = ?";
 
     private final Dialect dialect;
-    private final boolean isMySql;
 
     /**
      * The receipt of a message's original send.
@@ -47,7 +45,6 @@ public final class SentRows {
 
     public SentRows(Dialect dialect) {
         this.dialect = dialect;
-        this.isMySql = dialect.family().equals("mysql");
     }
 
     /**
@@ -56,7 +53,7 @@ public final class SentRows {
      */
     Map<SentId, FirstSend> find(Connection connection, Collection<SentId> ids) throws SQLException {
         Map<List<Long>, FirstSend> live = new HashMap<>();
-        for (Row row : isMySql ? lockOnMySql(connection, ids) : readOnPostgres(connection, ids)) {
+        for (Row row : dialect.isMySql() ? lockOnMySql(connection, ids) : readOnPostgres(connection, ids)) {
             if (row.isExpired()) {
                 dialect.deleteUnlocked(
                         connection,
@@ -77,27 +74,27 @@ public final class SentRows {
         String keys = ids.stream()
                 .map(id -> "SELECT " + id.high() + " AS high, " + id.low() + " AS low")
                 .collect(Collectors.joining(" UNION ALL "));
-        return Statements.query(
+        return dialect.query(
                 connection,
-                dialect.sql(COLUMNS + "(" + keys + ") k STRAIGHT_JOIN tern_sent s FORCE INDEX (PRIMARY)"
-                        + " ON s.high = k.high AND s.low = k.low FOR UPDATE NOWAIT"),
+                COLUMNS + "(" + keys + ") k STRAIGHT_JOIN tern_sent s FORCE INDEX (PRIMARY)"
+                        + " ON s.high = k.high AND s.low = k.low FOR UPDATE NOWAIT",
                 Row::of);
     }
 
     private List<Row> readOnPostgres(Connection connection, Collection<SentId> ids) throws SQLException {
-        return Statements.query(
+        return dialect.query(
                 connection,
-                dialect.sql(COLUMNS + "tern_sent s WHERE s.high = ANY (?)"),
+                COLUMNS + "tern_sent s WHERE s.high = ANY (?)",
                 Row::of,
                 connection.createArrayOf("int8", ids.stream().map(SentId::high).toArray(Long[]::new)));
     }
 
     /** Makes the engine's own transaction fail rather than wait for an application's transaction that holds an id. */
     void failIfHeld(Connection connection, SentId id) throws SQLException {
-        if (isMySql) {
+        if (dialect.isMySql()) {
             List<Row> unused = lockOnMySql(connection, List.of(id));
         } else {
-            Statements.update(connection, "SET LOCAL lock_timeout = '50ms'");
+            dialect.update(connection, "SET LOCAL lock_timeout = '50ms'");
         }
     }
 
@@ -107,20 +104,16 @@ public final class SentRows {
      * @return the first send of the id; empty if this is the first
      */
     Optional<FirstSend> add(Connection connection, SentId id, int no, long offset) throws SQLException {
-        String insert =
-                dialect.insertIgnore("INSERT INTO tern_sent (high, low, until, no, pos) VALUES (?, ?, $now + ?, ?, ?)");
+        String insert = "INSERT INTO tern_sent (high, low, until, no, pos) VALUES (?, ?, $now + ?, ?, ?)";
         // MySQL's plain reads would not see a row that was committed after the transaction's snapshot
-        String select = dialect.sql(COLUMNS + "tern_sent s" + KEY + (isMySql ? " LOCK IN SHARE MODE" : ""));
-        while (Statements.update(connection, insert, id.high(), id.low(), id.windowMs(), no, offset) == 0) {
-            for (Row row : Statements.query(connection, select, Row::of, id.high(), id.low())) {
+        String select = COLUMNS + "tern_sent s" + KEY + (dialect.isMySql() ? " LOCK IN SHARE MODE" : "");
+        while (!dialect.insertIfAbsent(connection, insert, id.high(), id.low(), id.windowMs(), no, offset)) {
+            for (Row row : dialect.query(connection, select, Row::of, id.high(), id.low())) {
                 if (!row.isExpired()) {
                     return Optional.of(row.first());
                 }
-                Statements.update(
-                        connection,
-                        dialect.sql("DELETE FROM tern_sent" + KEY + " AND until <= $now"),
-                        id.high(),
-                        id.low());
+                String delete = "DELETE FROM tern_sent" + KEY + " AND until <= $now";
+                dialect.update(connection, delete, id.high(), id.low());
             }
         }
         return Optional.empty();
@@ -128,17 +121,12 @@ public final class SentRows {
 
     /** Completes the row that {@link #add} has inserted with the receipt of a delayed message. */
     void setReceipt(Connection connection, SentId id, long offset, String handle) throws SQLException {
-        Statements.update(
-                connection,
-                dialect.sql("UPDATE tern_sent SET pos = ?, handle = ?" + KEY),
-                offset,
-                handle,
-                id.high(),
-                id.low());
+        String update = "UPDATE tern_sent SET pos = ?, handle = ?" + KEY;
+        dialect.update(connection, update, offset, handle, id.high(), id.low());
     }
 
     void forget(Connection connection, SentId id) throws SQLException {
-        Statements.update(connection, dialect.sql("DELETE FROM tern_sent" + KEY), id.high(), id.low());
+        dialect.update(connection, "DELETE FROM tern_sent" + KEY, id.high(), id.low());
     }
 
     /**
@@ -147,12 +135,7 @@ public final class SentRows {
      * @param seq the key of the message in {@code tern_waiting}, with which its handle begins
      */
     public void forgetDelayed(Connection connection, SentId id, long seq) throws SQLException {
-        Statements.update(
-                connection,
-                dialect.sql("DELETE FROM tern_sent" + KEY + " AND (handle LIKE ? OR handle LIKE ?)"),
-                id.high(),
-                id.low(),
-                seq + " %",
-                seq + "/%");
+        String delete = "DELETE FROM tern_sent" + KEY + " AND (handle LIKE ? OR handle LIKE ?)";
+        dialect.update(connection, delete, id.high(), id.low(), seq + " %", seq + "/%");
     }
 }

@@ -4,13 +4,13 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -79,32 +79,23 @@ public final class WaitingMessages {
 
     private List<Long> find(Connection connection, List<PendingInsert> batch) throws SQLException {
         List<Long> seqs = new ArrayList<>();
-        String select =
-                dialect.sql("SELECT seq FROM tern_waiting WHERE due = ? AND id = ? AND part = ? AND sent_at = ?");
+        String select = "SELECT seq FROM tern_waiting WHERE due = ? AND id = ? AND part = ? AND sent_at = ?";
         for (PendingInsert each : batch) {
-            try (PreparedStatement statement = connection.prepareStatement(select)) {
-                statement.setLong(1, each.dueMs());
-                statement.setString(2, each.message().id());
-                statement.setInt(3, each.part());
-                statement.setLong(4, each.message().sentMs());
-                try (ResultSet row = statement.executeQuery()) {
-                    if (!row.next()) {
-                        return List.of();
-                    }
-                    seqs.add(row.getLong(1));
-                }
+            NewMessage message = each.message();
+            Optional<Long> seq =
+                    dialect.number(connection, select, each.dueMs(), message.id(), each.part(), message.sentMs());
+            if (seq.isEmpty()) {
+                return List.of();
             }
+            seqs.add(seq.get());
         }
         return seqs;
     }
 
     private List<Long> insert(Connection connection, List<PendingInsert> batch) throws SQLException {
-        StringBuilder text = new StringBuilder(
-                dialect.sql("INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body) VALUES "));
-        for (int i = 0; i < batch.size(); i++) {
-            text.append(i == 0 ? "" : ", ").append("(?, ?, ?, ?, ?, ?, ?)");
-        }
-        try (PreparedStatement statement = connection.prepareStatement(text.toString(), new String[] {"seq"})) {
+        String text = "INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body) VALUES "
+                + String.join(", ", Collections.nCopies(batch.size(), "(?, ?, ?, ?, ?, ?, ?)"));
+        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text), new String[] {"seq"})) {
             int index = 0;
             for (PendingInsert each : batch) {
                 statement.setInt(index + 1, each.part());
@@ -135,21 +126,14 @@ public final class WaitingMessages {
      * correctly find no row.
      */
     private List<Long> keysFrom(Connection connection, long first, List<PendingInsert> batch) throws SQLException {
-        String select = dialect.sql("SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?"
-                + ", ?".repeat(batch.size() - 1) + ") ORDER BY seq");
+        String select = "SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?" + ", ?".repeat(batch.size() - 1)
+                + ") ORDER BY seq";
         Map<String, Deque<Long>> seqs = new HashMap<>(); // applications may give several messages one id
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setLong(1, first);
-            for (int i = 0; i < batch.size(); i++) {
-                statement.setString(i + 2, batch.get(i).message().id());
-            }
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    seqs.computeIfAbsent(rows.getString(1), id -> new ArrayDeque<>())
-                            .add(rows.getLong(2));
-                }
-            }
-        }
+        List<Object> values = new ArrayList<>(List.of(first));
+        batch.forEach(each -> values.add(each.message().id()));
+        dialect.query(connection, select, row -> Map.entry(row.getString(1), row.getLong(2)), values.toArray())
+                .forEach(row -> seqs.computeIfAbsent(row.getKey(), id -> new ArrayDeque<>())
+                        .add(row.getValue()));
         return batch.stream()
                 .map(each -> Objects.requireNonNullElse(
                         seqs.getOrDefault(each.message().id(), new ArrayDeque<>())
@@ -163,18 +147,11 @@ public final class WaitingMessages {
      *
      * @param connection not in auto-commit mode
      */
-    public void join(Connection connection, int part, long delayMs, NewMessage message) {
+    public void join(Connection connection, int part, NewMessage message) {
         dialect.checkSize(List.of(message));
-        String insert = dialect.sql(
-                "INSERT INTO tern_waiting (part, due, id, sent_at, props, body) VALUES (?, $now + ?, ?, ?, ?, ?)");
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-            statement.setInt(1, part);
-            statement.setLong(2, delayMs);
-            statement.setString(3, message.id());
-            statement.setLong(4, message.sentMs());
-            statement.setString(5, message.props());
-            statement.setBytes(6, message.body());
-            statement.executeUpdate();
+        String insert = "INSERT INTO tern_waiting (part, due, id, sent_at, props, body) VALUES (?, $now, ?, ?, ?, ?)";
+        try {
+            dialect.update(connection, insert, part, message.id(), message.sentMs(), message.props(), message.body());
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }
@@ -200,14 +177,10 @@ public final class WaitingMessages {
         try {
             PendingInsert row = new PendingInsert(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
             long seq = insert(connection, List.of(row)).get(0);
-            if (!dialect.family().equals("postgresql")) {
-                return new JoinedRow(seq, 0);
-            }
-            try (PreparedStatement statement = connection.prepareStatement("SELECT txid_current()");
-                    ResultSet transaction = statement.executeQuery()) {
-                transaction.next();
-                return new JoinedRow(seq, transaction.getLong(1));
-            }
+            long transaction = dialect.isMySql()
+                    ? 0
+                    : dialect.number(connection, "SELECT txid_current()").orElseThrow();
+            return new JoinedRow(seq, transaction);
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }
@@ -232,7 +205,7 @@ public final class WaitingMessages {
     }
 
     private boolean decide(Connection connection, String change, long seq, String id) throws SQLException {
-        String update = dialect.sql(change + " WHERE seq = ? AND id = ? AND half IS NOT NULL");
-        return Statements.update(connection, update, seq, id) == 1;
+        String update = change + " WHERE seq = ? AND id = ? AND half IS NOT NULL";
+        return dialect.update(connection, update, seq, id) == 1;
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
  * The database-specific SQL. Each operation takes a connection in auto-commit mode and runs as one transaction, during
  * which the database never waits for this process. Thread-safe.
  */
-public interface Dialect {
+public interface Dialect extends Statements {
 
     /** The number of log tables; log N is stored in table N modulo this. */
     int LOG_TABLES = 8;
@@ -26,6 +26,14 @@ public interface Dialect {
 
     /** Returns the schema script family: {@code postgresql} or {@code mysql}. */
     String family();
+
+    default boolean isMySql() {
+        return family().equals("mysql");
+    }
+
+    static String logTable(long log) {
+        return "tern_log_" + log % LOG_TABLES;
+    }
 
     /** Returns the version of the schema that this process uses. */
     int version();
@@ -44,28 +52,17 @@ public interface Dialect {
     }
 
     /**
-     * Translates a portable statement for this database.
-     *
-     * @param text uses {@link #PREFIX} in names, {@code $now} for the time in milliseconds, {@code $progress} for
-     *     tern_claim with the latest checkpoints and {@code $present} for tern_process with the latest heartbeats
-     */
-    String sql(String text);
-
-    /** Translates an {@code INSERT INTO} statement into one that ignores duplicate keys. */
-    String insertIgnore(String text);
-
-    /**
      * Initializes a new connection.
      *
      * @throws SQLException also if the connection is unsuitable; the message says what to change
      */
-    void begin(Connection connection) throws SQLException;
+    default void begin(Connection connection) throws SQLException {}
 
     /** Restores a connection's settings before it is closed or returned to a pool. */
-    void end(Connection connection) throws SQLException;
+    default void end(Connection connection) throws SQLException {}
 
     /** Rolls back anything that a failed statement left open, so that the connection can be reused. */
-    void afterFailure(Connection connection) throws SQLException;
+    default void afterFailure(Connection connection) throws SQLException {}
 
     /**
      * Rejects a server configuration that cannot work. Called once, at startup.
@@ -139,10 +136,8 @@ public interface Dialect {
         return Optional.empty();
     }
 
-    /**
-     * Switches all partitions that write to one log over to a new log, and returns the number of partitions switched.
-     */
-    int rollOver(Connection connection, long log, long nextLog) throws SQLException;
+    /** Switches all partitions that write to one log over to a new log. */
+    void rollOver(Connection connection, long log, long nextLog) throws SQLException;
 
     /**
      * Stores checkpoints of group progress.
@@ -155,12 +150,14 @@ public interface Dialect {
 
     /**
      * Returns whether checkpoints and heartbeats are appended to tern_note and tern_beat, instead of updating
-     * tern_claim and tern_process.
+     * tern_claim and tern_process. InnoDB needs no such tables, because it keeps old row versions in the undo log.
      */
-    boolean appendsCheckpoints();
+    default boolean appendsCheckpoints() {
+        return false;
+    }
 
-    /** Copies the owner's latest checkpoint into the claim row, before ownership changes. */
-    void mergeCheckpoint(Connection connection, int group, int part) throws SQLException;
+    /** Copies the owner's latest appended checkpoint into the claim row, before ownership changes. */
+    default void mergeCheckpoint(Connection connection, int group, int part) throws SQLException {}
 
     /**
      * Writes a process's heartbeat.
@@ -169,7 +166,9 @@ public interface Dialect {
      * @return false if it has no row in tern_process
      * @throws SQLException if it fails; nothing was written, unless {@link SqlFailures#endsConnection}
      */
-    boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException;
+    default boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
+        return update(connection, "UPDATE tern_process SET until = $now + ? WHERE id = ?", leaseMs, process) == 1;
+    }
 
     /**
      * Truncates a table with a short lock timeout.

@@ -2,11 +2,8 @@ package io.ternmq.jdbc.sql;
 
 import io.ternmq.UnavailableException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,16 +30,11 @@ public final class MySqlDialect implements Dialect {
     private final MySqlLogWriter writer;
     private final PacketLimit packet = new PacketLimit();
 
-    /**
-     * Creates the dialect for a schema version.
-     *
-     * @param prefix  of the table names, such as {@code tern_}
-     * @param version 2 or higher has stored procedures
-     */
+    /** @param version 2 or higher has stored procedures */
     public MySqlDialect(String prefix, int version) {
         this.prefix = prefix;
         this.version = version;
-        this.writer = version > 1 ? new MySqlProcedures(this::sql) : new MySqlStatementStrings(this::sql);
+        this.writer = version > 1 ? new MySqlProcedures(this) : new MySqlStatementStrings(this::sql);
     }
 
     @Override
@@ -64,16 +56,15 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String insertIgnore(String text) {
-        return sql(text).replaceFirst("INSERT", "INSERT IGNORE");
+    public String ignoringDuplicates(String insert) {
+        return insert.replaceFirst("INSERT", "INSERT IGNORE");
     }
 
     @Override
     public void checkServer(Connection connection) throws SQLException {
         String select = "SELECT 1 FROM DUAL WHERE @@log_bin AND @@sql_log_bin AND @@binlog_format = 'STATEMENT'";
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(select)) {
-            if (!row.next()) {
+        try {
+            if (number(connection, select).isEmpty()) {
                 return;
             }
         } catch (SQLException e) {
@@ -89,7 +80,7 @@ public final class MySqlDialect implements Dialect {
 
     @Override
     public void begin(Connection connection) throws SQLException {
-        packet.read(connection);
+        packet.set(number(connection, "SELECT @@max_allowed_packet").orElseThrow());
         writer.begin(connection);
     }
 
@@ -138,31 +129,17 @@ public final class MySqlDialect implements Dialect {
         String select = "SELECT w.seq FROM tern_chore c LEFT JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq IN ("
                 + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS
                 + " WHERE c.name = 'move' FOR UPDATE SKIP LOCKED";
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql(select))) {
-            Set<Long> movable = new HashSet<>();
-            boolean hasLock = false;
-            while (rows.next()) {
-                hasLock = true;
-                long seq = rows.getLong(1);
-                if (!rows.wasNull()) {
-                    movable.add(seq);
-                }
-            }
-            return hasLock ? Optional.of(movable) : Optional.empty();
-        }
+        List<Long> rows = query(connection, select, row -> row.getLong(1));
+        // Without a movable message, the only row is NULL, which is read as 0 and matches no key.
+        return rows.isEmpty() ? Optional.empty() : Optional.of(Set.copyOf(rows));
     }
 
     @Override
-    public int rollOver(Connection connection, long log, long nextLog) throws SQLException {
+    public void rollOver(Connection connection, long log, long nextLog) throws SQLException {
         // MySQL evaluates assignments left to right, so their order matters.
         String update = "UPDATE tern_part SET earlier = LTRIM(CONCAT(earlier, ' ', log, ':', `first`)),"
                 + " `first` = `next`, log = ? WHERE log = ?";
-        try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
-            statement.setLong(1, nextLog);
-            statement.setLong(2, log);
-            return statement.executeUpdate();
-        }
+        update(connection, update, nextLog, log);
     }
 
     @Override
@@ -176,7 +153,7 @@ public final class MySqlDialect implements Dialect {
                             < statementBytesMax()) {
                 to++;
             }
-            boolean isComplete = update(connection, checkpoints.subList(from, to)) == to - from;
+            boolean isComplete = store(connection, checkpoints.subList(from, to)) == to - from;
             for (int i = from; i < to; i++) {
                 stored[i] = isComplete || hasEpoch(connection, checkpoints.get(i));
             }
@@ -184,7 +161,7 @@ public final class MySqlDialect implements Dialect {
         return stored;
     }
 
-    private int update(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
+    private int store(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
         StringJoiner rows = new StringJoiner(" UNION ALL ");
         for (ClaimCheckpoint checkpoint : checkpoints) {
             rows.add("SELECT " + checkpoint.group() + " AS grp, " + checkpoint.part() + " AS part, "
@@ -194,12 +171,10 @@ public final class MySqlDialect implements Dialect {
         String update = "UPDATE (" + rows + ") n STRAIGHT_JOIN tern_claim c FORCE INDEX (PRIMARY)"
                 + " ON c.grp = n.grp AND c.part = n.part AND c.epoch = n.epoch"
                 + " SET c.done = n.done, c.mark = n.mark, c.open = n.leases, c.noted = $now";
-        try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
-            for (int i = 0; i < checkpoints.size(); i++) {
-                statement.setString(i + 1, checkpoints.get(i).unacked());
-            }
-            return statement.executeUpdate();
-        }
+        return update(
+                connection,
+                update,
+                checkpoints.stream().map(ClaimCheckpoint::unacked).toArray());
     }
 
     /**
@@ -207,43 +182,15 @@ public final class MySqlDialect implements Dialect {
      * checkpoint. Epochs only increase, so a claim that has this epoch now also had it during the update.
      */
     private boolean hasEpoch(Connection connection, ClaimCheckpoint checkpoint) throws SQLException {
-        String select = "SELECT 1 FROM tern_claim WHERE grp = " + checkpoint.group() + " AND part = "
-                + checkpoint.part() + " AND epoch = " + checkpoint.epoch();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql(select))) {
-            return row.next();
-        }
-    }
-
-    /** InnoDB keeps old row versions in the undo log, so repeated updates do not slow down lookups. */
-    @Override
-    public boolean appendsCheckpoints() {
-        return false;
-    }
-
-    @Override
-    public void mergeCheckpoint(Connection connection, int group, int part) {
-        // checkpoints are written directly to the claim rows
-    }
-
-    @Override
-    public boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(sql("UPDATE tern_process SET until = $now + ? WHERE id = ?"))) {
-            statement.setLong(1, leaseMs);
-            statement.setString(2, process);
-            return statement.executeUpdate() == 1;
-        }
+        String select = "SELECT 1 FROM tern_claim WHERE grp = ? AND part = ? AND epoch = ?";
+        return number(connection, select, checkpoint.group(), checkpoint.part(), checkpoint.epoch())
+                .isPresent();
     }
 
     @Override
     public void truncate(Connection connection, String table) throws SQLException {
+        long seconds = number(connection, "SELECT @@SESSION.lock_wait_timeout").orElseThrow();
         try (Statement statement = connection.createStatement()) {
-            long seconds;
-            try (ResultSet row = statement.executeQuery("SELECT @@SESSION.lock_wait_timeout")) {
-                row.next();
-                seconds = row.getLong(1);
-            }
             statement.execute("SET SESSION lock_wait_timeout = 1");
             try {
                 statement.execute(sql("TRUNCATE TABLE " + table));

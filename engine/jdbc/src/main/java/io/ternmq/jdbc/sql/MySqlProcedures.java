@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
-import java.util.function.UnaryOperator;
 
 /**
  * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
@@ -27,10 +25,10 @@ final class MySqlProcedures implements MySqlLogWriter {
     private static final int NUMBER_DIGITS = 10;
     private static final int OFFSET_DIGITS = 20;
 
-    private final UnaryOperator<String> sql;
+    private final Statements statements;
 
-    MySqlProcedures(UnaryOperator<String> sql) {
-        this.sql = sql;
+    MySqlProcedures(Statements statements) {
+        this.statements = statements;
     }
 
     /** The partitions of a batch in ascending order, which is the order in which every process locks them. */
@@ -63,6 +61,19 @@ final class MySqlProcedures implements MySqlLogWriter {
             return text.toString().getBytes(US_ASCII);
         }
 
+        Map<Integer, AppendPosition> positions(ResultSet row) throws SQLException {
+            long storedMs = row.getLong(1);
+            byte[] firsts = row.getBytes(2);
+            Map<Integer, AppendPosition> placed = new HashMap<>();
+            if (firsts != null) {
+                slots.forEach((part, slot) -> {
+                    String first = new String(firsts, slot * OFFSET_DIGITS, OFFSET_DIGITS, US_ASCII);
+                    placed.put(part, new AppendPosition(Long.parseLong(first), storedMs));
+                });
+            }
+            return placed;
+        }
+
         private static String padded(int number) {
             String digits = Integer.toString(number);
             return "0".repeat(NUMBER_DIGITS - digits.length()) + digits;
@@ -88,35 +99,15 @@ final class MySqlProcedures implements MySqlLogWriter {
             json.append(',').append(message.body().length);
             SentId sent = each.sent();
             if (sent != null) {
-                json.append(',')
-                        .append(sent.high())
-                        .append(',')
-                        .append(sent.low())
-                        .append(',')
-                        .append(sent.windowMs());
+                json.append("," + sent.high() + "," + sent.low() + "," + sent.windowMs());
             }
             json.append(']');
         }
         String procedure = messages.get(0).sent() == null ? "append" : "append_unique";
-        try (PreparedStatement statement = connection.prepareStatement(call(procedure, log))) {
-            statement.setLong(1, log);
-            statement.setBytes(2, partitions.argument());
-            statement.setString(3, json.append(']').toString());
-            statement.setBytes(4, data.toByteArray());
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                long storedMs = row.getLong(1);
-                byte[] firsts = row.getBytes(2);
-                Map<Integer, AppendPosition> placed = new HashMap<>();
-                if (firsts != null) {
-                    partitions.slots.forEach((part, slot) -> {
-                        String first = new String(firsts, slot * OFFSET_DIGITS, OFFSET_DIGITS, US_ASCII);
-                        placed.put(part, new AppendPosition(Long.parseLong(first), storedMs));
-                    });
-                }
-                return placed;
-            }
-        }
+        Object[] arguments = {log, partitions.argument(), json.append(']').toString(), data.toByteArray()};
+        return statements
+                .query(connection, call(procedure, log), partitions::positions, arguments)
+                .get(0);
     }
 
     @Override
@@ -126,19 +117,13 @@ final class MySqlProcedures implements MySqlLogWriter {
         for (DueMessage each : messages) {
             partitions.add(json, each.part()).append(',').append(each.seq()).append(']');
         }
-        try (PreparedStatement statement = connection.prepareStatement(call("move", log))) {
-            statement.setLong(1, log);
-            statement.setBytes(2, partitions.argument());
-            statement.setString(3, json.append(']').toString());
-            statement.setInt(4, MySqlDialect.CLOCK_SLACK_MS);
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                return row.getInt(1);
-            }
-        }
+        Object[] arguments = {log, partitions.argument(), json.append(']').toString(), MySqlDialect.CLOCK_SLACK_MS};
+        return statements
+                .query(connection, call("move", log), row -> row.getInt(1), arguments)
+                .get(0);
     }
 
-    private String call(String procedure, long log) {
-        return sql.apply("CALL tern_" + procedure + '_' + log % Dialect.LOG_TABLES + "(?, ?, ?, ?)");
+    private static String call(String procedure, long log) {
+        return "CALL tern_" + procedure + '_' + log % Dialect.LOG_TABLES + "(?, ?, ?, ?)";
     }
 }

@@ -5,11 +5,15 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -74,28 +78,15 @@ final class MySqlStatementStrings implements MySqlLogWriter {
             throws SQLException {
         Map<Integer, Integer> counts = new TreeMap<>();
         messages.forEach(each -> counts.merge(each.part(), 1, Integer::sum));
-        StringBuilder text = new StringBuilder("BEGIN; ");
-        lock(text, counts, log, "");
-        text.append("SET @t = ")
-                .append(MySqlDialect.NOW)
-                .append("; INSERT INTO tern_log_")
-                .append(log % Dialect.LOG_TABLES);
-        text.append(" (part, pos, id, sent_at, stored_at, props, body) VALUES ");
         Map<Integer, Integer> before = new HashMap<>();
-        for (int i = 0; i < messages.size(); i++) {
-            int part = messages.get(i).part();
-            int nth = before.merge(part, 1, Integer::sum) - 1;
-            text.append(i == 0 ? "(" : ", (")
-                    .append(part)
-                    .append(", @n")
-                    .append(part)
-                    .append(" + ");
-            text.append(nth).append(", ?, ?, @t, ?, ?)");
+        StringJoiner rows = new StringJoiner(", ");
+        for (PartitionMessage each : messages) {
+            int nth = before.merge(each.part(), 1, Integer::sum) - 1;
+            rows.add("(" + each.part() + ", @n" + each.part() + " + " + nth + ", ?, ?, @t, ?, ?)");
         }
-        text.append("; ");
-        text.append("COMMIT; SELECT @t");
-        counts.keySet().forEach(part -> text.append(", @n").append(part));
-        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text.toString()))) {
+        String text = "BEGIN; " + lock(counts, log, "") + insertInto(log) + "VALUES " + rows + "; COMMIT; SELECT @t, "
+                + join(counts.keySet(), ", ", part -> "@n" + part);
+        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text))) {
             int index = 1;
             for (PartitionMessage each : messages) {
                 statement.setString(index++, each.message().id());
@@ -114,34 +105,31 @@ final class MySqlStatementStrings implements MySqlLogWriter {
     }
 
     /**
-     * Appends SQL that locks each partition by updating its row. A non-locking read then stores the offset for each
+     * Returns SQL that locks each partition by updating its row. A non-locking read then stores the offset for each
      * partition's first new message in a variable. The variable is null if the partition does not write to this log.
      *
      * @param condition an operand such as {@code + @x} that makes the update fail if it is null; empty for none
      */
-    private static void lock(StringBuilder text, Map<Integer, Integer> counts, long log, String condition) {
-        counts.forEach((part, count) -> text.append("UPDATE tern_part SET `next` = `next` + ")
-                .append(count)
-                .append(condition)
-                .append(" WHERE id = ")
-                .append(part)
-                .append(" AND log = ")
-                .append(log)
-                .append("; "));
-        String sep = "SELECT ";
-        for (Map.Entry<Integer, Integer> each : counts.entrySet()) {
-            text.append(sep).append("MAX(IF(id = ").append(each.getKey()).append(", `next` - ");
-            text.append(each.getValue()).append(", NULL))");
-            sep = ", ";
-        }
-        sep = " INTO ";
-        for (int part : counts.keySet()) {
-            text.append(sep).append("@n").append(part);
-            sep = ", ";
-        }
-        text.append(" FROM tern_part WHERE log = ").append(log).append(" AND id IN (");
-        text.append(counts.keySet().stream().map(String::valueOf).collect(Collectors.joining(", ")));
-        text.append("); ");
+    private static String lock(Map<Integer, Integer> counts, long log, String condition) {
+        Set<Integer> parts = counts.keySet();
+        String updates = join(
+                parts,
+                "",
+                part -> "UPDATE tern_part SET `next` = `next` + " + counts.get(part) + condition + " WHERE id = " + part
+                        + " AND log = " + log + "; ");
+        String firsts =
+                join(parts, ", ", part -> "MAX(IF(id = " + part + ", `next` - " + counts.get(part) + ", NULL))");
+        return updates + "SELECT " + firsts + " INTO " + join(parts, ", ", part -> "@n" + part)
+                + " FROM tern_part WHERE log = " + log + " AND id IN (" + join(parts, ", ", String::valueOf) + "); ";
+    }
+
+    private static String insertInto(long log) {
+        return "SET @t = $now; INSERT INTO " + Dialect.logTable(log)
+                + " (part, pos, id, sent_at, stored_at, props, body) ";
+    }
+
+    private static <T> String join(Collection<T> items, String separator, Function<T, String> text) {
+        return items.stream().map(text).collect(Collectors.joining(separator));
     }
 
     /** Returns whether this is MySQL error 1048, "column cannot be null". */
@@ -180,40 +168,23 @@ final class MySqlStatementStrings implements MySqlLogWriter {
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
         Map<Integer, Integer> counts = new TreeMap<>();
         messages.forEach(each -> counts.merge(each.part(), 1, Integer::sum));
-        String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
-        StringBuilder text = new StringBuilder("BEGIN; SET @c = NULL; SELECT name INTO @c FROM tern_chore"
-                + " WHERE name = 'move' FOR UPDATE SKIP LOCKED; ");
+        String seqs = join(messages, ", ", each -> Long.toString(each.seq()));
         // @m becomes null if another process is moving due messages, or if a row is locked, deleted or postponed. A
         // null @m aborts the transaction.
-        text.append("SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY)")
-                .append(" WHERE @c IS NOT NULL AND half IS NULL AND due <= ")
-                .append(MySqlDialect.NOW);
-        text.append(" + ")
-                .append(MySqlDialect.CLOCK_SLACK_MS)
-                .append(" AND seq IN (")
-                .append(seqs);
-        text.append(") FOR UPDATE SKIP LOCKED; SET @m = IF(@c IS NULL OR @w <> ")
-                .append(messages.size());
-        text.append(", NULL, 0); ");
-        lock(text, counts, log, " + @m");
-        text.append("SET @t = ")
-                .append(MySqlDialect.NOW)
-                .append("; INSERT INTO tern_log_")
-                .append(log % Dialect.LOG_TABLES);
-        text.append(" (part, pos, id, sent_at, stored_at, props, body) SELECT w.part, CASE w.part ");
-        counts.keySet()
-                .forEach(part -> text.append("WHEN ")
-                        .append(part)
-                        .append(" THEN @n")
-                        .append(part)
-                        .append(' '));
-        text.append("END + ROW_NUMBER() OVER (PARTITION BY w.part ORDER BY w.due, w.seq) - 1, w.id, w.sent_at, @t,");
-        text.append(" w.props, w.body FROM tern_waiting w WHERE w.seq IN (")
-                .append(seqs)
-                .append("); ");
-        messages.forEach(each -> text.append("DELETE FROM tern_waiting WHERE seq = " + each.seq() + "; "));
-        text.append("COMMIT");
-        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text.toString()))) {
+        String text =
+                "BEGIN; SET @c = NULL; SELECT name INTO @c FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED; "
+                        + "SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY) WHERE @c IS NOT NULL AND half IS NULL"
+                        + " AND due <= $now + " + MySqlDialect.CLOCK_SLACK_MS + " AND seq IN (" + seqs
+                        + ") FOR UPDATE SKIP LOCKED; "
+                        + "SET @m = IF(@c IS NULL OR @w <> " + messages.size() + ", NULL, 0); "
+                        + lock(counts, log, " + @m") + insertInto(log)
+                        + "SELECT w.part, CASE w.part "
+                        + join(counts.keySet(), "", part -> "WHEN " + part + " THEN @n" + part + " ")
+                        + "END + ROW_NUMBER() OVER (PARTITION BY w.part ORDER BY w.due, w.seq) - 1, w.id, w.sent_at, @t,"
+                        + " w.props, w.body FROM tern_waiting w WHERE w.seq IN (" + seqs + "); "
+                        + join(messages, "", each -> "DELETE FROM tern_waiting WHERE seq = " + each.seq() + "; ")
+                        + "COMMIT";
+        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text))) {
             finish(statement);
             return messages.size();
         } catch (SQLException e) {

@@ -3,10 +3,6 @@ package io.ternmq.jdbc.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 
 /**
@@ -22,13 +18,9 @@ final class PacketLimit {
 
     private volatile long limit = Long.MAX_VALUE;
 
-    /** Reads the limit, which a connection takes from the global variable when it is opened. */
-    void read(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT @@max_allowed_packet")) {
-            row.next();
-            limit = row.getLong(1);
-        }
+    /** Sets the limit, which a connection takes from the global variable when it is opened. */
+    void set(long bytes) {
+        limit = bytes;
     }
 
     long payloadBytesMax() {
@@ -40,11 +32,7 @@ final class PacketLimit {
      * need more bytes, but that driver rejects an oversized statement without sending it.
      */
     void check(List<NewMessage> messages) {
-        long bound = 0;
-        for (NewMessage each : messages) {
-            bound += each.encodedBytesMax();
-        }
-        if (bound <= payloadBytesMax()) {
+        if (messages.stream().mapToLong(NewMessage::encodedBytesMax).sum() <= payloadBytesMax()) {
             return;
         }
         long bytes = STATEMENT_BYTES;

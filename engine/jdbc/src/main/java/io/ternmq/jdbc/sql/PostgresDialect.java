@@ -2,32 +2,28 @@ package io.ternmq.jdbc.sql;
 
 import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** The PostgreSQL dialect. Multi-statement operations are functions in the schema. */
+/**
+ * The PostgreSQL dialect. Multi-statement operations are functions in the schema, so a failed statement leaves no
+ * transaction open.
+ */
 public final class PostgresDialect implements Dialect {
 
     private final String prefix;
     private final int version;
-    private final PostgresCheckpoints checkpoints;
 
-    /**
-     * @param prefix the table name prefix, such as {@code tern_}
-     * @param version the schema version; 1 has no checkpoint tables
-     */
+    /** @param version 1 has no checkpoint tables */
     public PostgresDialect(String prefix, int version) {
         this.prefix = prefix;
         this.version = version;
-        this.checkpoints = new PostgresCheckpoints(version > 1, this::sql);
     }
 
     @Override
@@ -49,135 +45,101 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String insertIgnore(String text) {
-        return sql(text) + " ON CONFLICT DO NOTHING";
-    }
-
-    @Override
-    public void begin(Connection connection) {
-        // needs no setup
-    }
-
-    @Override
-    public void end(Connection connection) {
-        // nothing was changed
-    }
-
-    @Override
-    public void afterFailure(Connection connection) {
-        // each statement is its own transaction, which has already ended
+    public String ignoringDuplicates(String insert) {
+        return insert + " ON CONFLICT DO NOTHING";
     }
 
     @Override
     public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
+        List<NewMessage> rows = messages.stream().map(PartitionMessage::message).toList();
+        List<Object> arguments = new ArrayList<>(List.of(
+                log,
+                array(connection, "int4", messages, Integer[]::new, PartitionMessage::part),
+                array(connection, "text", rows, String[]::new, NewMessage::id),
+                array(connection, "int8", rows, Long[]::new, NewMessage::sentMs),
+                array(connection, "text", rows, String[]::new, NewMessage::props),
+                array(connection, "bytea", rows, byte[][]::new, NewMessage::body)));
         boolean isUnique = messages.get(0).sent() != null;
-        String call = sql("SELECT in_part, first_pos, at_ms FROM tern_append_" + (isUnique ? "unique_" : "")
-                + log % LOG_TABLES + "(?, ?, ?, ?, ?, ?" + (isUnique ? ", ?, ?, ?)" : ")"));
-        try (PreparedStatement statement = connection.prepareStatement(call)) {
-            statement.setLong(1, log);
-            statement.setArray(2, array(connection, "int4", messages, Integer[]::new, PartitionMessage::part));
-            statement.setArray(
-                    3,
-                    array(
-                            connection,
-                            "text",
-                            messages,
-                            String[]::new,
-                            each -> each.message().id()));
-            statement.setArray(
-                    4,
-                    array(
-                            connection,
-                            "int8",
-                            messages,
-                            Long[]::new,
-                            each -> each.message().sentMs()));
-            statement.setArray(
-                    5,
-                    array(
-                            connection,
-                            "text",
-                            messages,
-                            String[]::new,
-                            each -> each.message().props()));
-            statement.setArray(
-                    6,
-                    array(
-                            connection,
-                            "bytea",
-                            messages,
-                            byte[][]::new,
-                            each -> each.message().body()));
-            if (isUnique) {
-                List<SentId> ids = messages.stream()
-                        .map(each -> Objects.requireNonNull(each.sent()))
-                        .toList();
-                statement.setArray(7, array(connection, "int8", ids, Long[]::new, SentId::high));
-                statement.setArray(8, array(connection, "int8", ids, Long[]::new, SentId::low));
-                statement.setArray(9, array(connection, "int8", ids, Long[]::new, SentId::windowMs));
-            }
-            Map<Integer, AppendPosition> placed = new HashMap<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    placed.put(rows.getInt(1), new AppendPosition(rows.getLong(2), rows.getLong(3)));
-                }
-            }
-            return placed;
+        if (isUnique) {
+            List<SentId> ids = messages.stream()
+                    .map(each -> Objects.requireNonNull(each.sent()))
+                    .toList();
+            arguments.add(array(connection, "int8", ids, Long[]::new, SentId::high));
+            arguments.add(array(connection, "int8", ids, Long[]::new, SentId::low));
+            arguments.add(array(connection, "int8", ids, Long[]::new, SentId::windowMs));
         }
+        String call = "SELECT in_part, first_pos, at_ms FROM tern_append_" + (isUnique ? "unique_" : "")
+                + log % LOG_TABLES + "(?" + ", ?".repeat(arguments.size() - 1) + ")";
+        RowReader<Map.Entry<Integer, AppendPosition>> position =
+                row -> Map.entry(row.getInt(1), new AppendPosition(row.getLong(2), row.getLong(3)));
+        return map(connection, call, position, arguments.toArray());
     }
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
         // Message rows are locked only after the outbox relay's lock in tern_chore is held. So SKIP LOCKED skips only
         // rows that a transaction is cancelling.
-        String call = sql("SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
+        String call = "SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
                 + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
-                + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c");
-        try (PreparedStatement statement = connection.prepareStatement(call)) {
-            statement.setLong(1, log);
-            statement.setArray(2, array(connection, "int8", messages, Long[]::new, DueMessage::seq));
-            List<Integer> parts =
-                    messages.stream().map(DueMessage::part).distinct().toList();
-            statement.setArray(3, array(connection, "int4", parts, Integer[]::new, part -> part));
-            return number(statement);
-        }
+                + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c";
+        Array seqs = array(connection, "int8", messages, Long[]::new, DueMessage::seq);
+        List<Integer> ids = messages.stream().map(DueMessage::part).distinct().toList();
+        Array parts = array(connection, "int4", ids, Integer[]::new, id -> id);
+        return number(connection, call, log, seqs, parts).orElse(-1L).intValue();
     }
 
     @Override
-    public int rollOver(Connection connection, long log, long nextLog) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(sql("SELECT tern_turn_" + log % LOG_TABLES + "(?, ?)"))) {
-            statement.setLong(1, log);
-            statement.setLong(2, nextLog);
-            return number(statement);
-        }
-    }
-
-    private static int number(PreparedStatement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
-            return row.next() ? row.getInt(1) : -1;
-        }
+    public void rollOver(Connection connection, long log, long nextLog) throws SQLException {
+        number(connection, "SELECT tern_turn_" + log % LOG_TABLES + "(?, ?)", log, nextLog);
     }
 
     @Override
-    public boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> standing) throws SQLException {
-        return checkpoints.checkpoint(connection, standing);
+    public boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
+        String update = appendsCheckpoints()
+                ? "SELECT tern_keep_notes(?, ?, ?, ?, ?, ?)"
+                : "UPDATE tern_claim c SET done = n.done, mark = n.mark, open = n.open, noted = $now"
+                        + " FROM unnest(?, ?, ?, ?, ?, ?) WITH ORDINALITY n (grp, part, epoch, done, mark, open, i)"
+                        + " WHERE c.grp = n.grp AND c.part = n.part AND c.epoch = n.epoch RETURNING n.i";
+        Object[] columns = {
+            array(connection, "int4", checkpoints, Integer[]::new, ClaimCheckpoint::group),
+            array(connection, "int4", checkpoints, Integer[]::new, ClaimCheckpoint::part),
+            array(connection, "int8", checkpoints, Long[]::new, ClaimCheckpoint::epoch),
+            array(connection, "int8", checkpoints, Long[]::new, ClaimCheckpoint::committed),
+            array(connection, "int8", checkpoints, Long[]::new, ClaimCheckpoint::limit),
+            array(connection, "text", checkpoints, String[]::new, ClaimCheckpoint::unacked)
+        };
+        boolean[] stored = new boolean[checkpoints.size()];
+        query(connection, update, row -> row.getInt(1), columns).forEach(number -> stored[number - 1] = true);
+        return stored;
     }
 
+    /**
+     * Updating one row repeatedly would become slow: PostgreSQL keeps every row version that an open transaction might
+     * see, and a lookup scans them all. So each write inserts a new row with a higher key and deletes the previous row
+     * by its key. Readers find the newest row by scanning backwards.
+     */
     @Override
     public boolean appendsCheckpoints() {
-        return checkpoints.areAppended();
+        return version > 1;
     }
 
     @Override
     public void mergeCheckpoint(Connection connection, int group, int part) throws SQLException {
-        checkpoints.mergeCheckpoint(connection, group, part);
+        if (appendsCheckpoints()) {
+            String update = "UPDATE tern_claim c SET done = p.done, mark = p.mark, open = p.open, noted = p.noted"
+                    + " FROM tern_progress p WHERE c.grp = ? AND c.part = ? AND p.grp = c.grp AND p.part = c.part"
+                    + " AND p.epoch = c.epoch AND (p.done, p.mark, p.open) IS DISTINCT FROM (c.done, c.mark, c.open)";
+            update(connection, update, group, part);
+        }
     }
 
     @Override
     public boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
-        return checkpoints.heartbeat(connection, process, leaseMs);
+        return appendsCheckpoints()
+                ? number(connection, "SELECT 1 WHERE tern_renew(?, ?)", process, leaseMs)
+                        .isPresent()
+                : Dialect.super.heartbeat(connection, process, leaseMs);
     }
 
     @Override
@@ -188,13 +150,9 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    static <S, T> Array array(
+    private static <S, T> Array array(
             Connection connection, String type, List<S> source, IntFunction<T[]> newArray, Function<S, T> value)
             throws SQLException {
-        T[] values = newArray.apply(source.size());
-        for (int i = 0; i < values.length; i++) {
-            values[i] = value.apply(source.get(i));
-        }
-        return connection.createArrayOf(type, values);
+        return connection.createArrayOf(type, source.stream().map(value).toArray(newArray));
     }
 }

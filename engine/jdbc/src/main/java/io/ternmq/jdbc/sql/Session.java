@@ -49,18 +49,12 @@ public final class Session implements AutoCloseable {
         T run(Connection connection) throws SQLException;
     }
 
-    /** Creates a session with a dedicated connection, opened on first use. */
-    public Session(String name, ConnectionSource source, Dialect dialect, LongSupplier nanoTime) {
-        this(
-                name,
-                new DedicatedConnection(
-                        () -> BorrowedConnection.of(source.open()).with(dialect), nanoTime),
-                dialect,
-                new BackgroundFailures(nanoTime),
-                nanoTime);
+    /** Work without a result. */
+    @FunctionalInterface
+    public interface Action {
+        void run(Connection connection) throws SQLException;
     }
 
-    /** Creates a session whose connections may be shared with other sessions. */
     public Session(
             String name,
             SessionConnections sessionConnections,
@@ -106,6 +100,15 @@ public final class Session implements AutoCloseable {
         return result;
     }
 
+    /** Like {@link #submit}, for work without a result. */
+    public CompletableFuture<Void> run(String operation, Action action) {
+        return submit(operation, connection -> {
+                    action.run(connection);
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+
     /** Runs a task on the session thread. Its exceptions are logged and reported by the health check. */
     public void execute(Runnable task) {
         try {
@@ -127,7 +130,7 @@ public final class Session implements AutoCloseable {
         boolean hasReconnected = false;
         for (int tries = 1; ; tries++) {
             try {
-                Connection unused = acquire();
+                acquire();
             } catch (SQLException e) {
                 throw SqlFailures.of(operation, e);
             }
@@ -176,11 +179,10 @@ public final class Session implements AutoCloseable {
      * Acquires the connection for the next call of {@link #callOnce}. The caller must make that call next. If this
      * method fails, nothing was sent to the database.
      */
-    public Connection acquire() throws SQLException {
+    public void acquire() throws SQLException {
         if (borrowedConnection == null) {
             borrowedConnection = sessionConnections.acquire();
         }
-        return borrowedConnection.connection();
     }
 
     private boolean recovers(Connection connection, SQLException e) {
@@ -232,10 +234,8 @@ public final class Session implements AutoCloseable {
         }
         closed = true;
         try {
-            thread.execute(
-                    // disconnect on the session thread, because even closing a connection can block on an unresponsive
-                    // database
-                    this::disconnect);
+            // on the session thread, because even closing a connection can block on an unresponsive database
+            thread.execute(this::disconnect);
         } catch (RejectedExecutionException full) {
             LOG.debug("{}: {} requests are queued; the connection is closed after them", name, WAITING_MAX);
         }

@@ -5,12 +5,13 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Runs a prepared statement whose SQL a {@link Dialect} has translated. */
-public final class Statements {
-
-    private Statements() {}
+/** Translates portable SQL for one database and runs it. Thread-safe. */
+public interface Statements {
 
     /**
      * Converts the current row of a result.
@@ -18,21 +19,37 @@ public final class Statements {
      * @param <T> the result type
      */
     @FunctionalInterface
-    public interface RowReader<T> {
+    interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
+    /**
+     * Translates a portable statement. The methods that run a statement do so themselves.
+     *
+     * @param text uses {@link Dialect#PREFIX} in names, {@code $now} for the time in milliseconds, {@code $progress} for
+     *     tern_claim with the latest checkpoints and {@code $present} for tern_process with the latest heartbeats
+     */
+    String sql(String text);
+
+    /** Makes an {@code INSERT INTO} statement ignore duplicate keys. */
+    String ignoringDuplicates(String insert);
+
     /** Returns the number of rows that matched. */
-    public static int update(Connection connection, String sql, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+    default int update(Connection connection, String text, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             bind(statement, values);
             return statement.executeUpdate();
         }
     }
 
-    public static <T> List<T> query(Connection connection, String sql, RowReader<T> reader, Object... values)
+    /** Runs an {@code INSERT INTO} statement that ignores duplicate keys, and returns whether it inserted a row. */
+    default boolean insertIfAbsent(Connection connection, String insert, Object... values) throws SQLException {
+        return update(connection, ignoringDuplicates(insert), values) > 0;
+    }
+
+    default <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values)
             throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             bind(statement, values);
             List<T> found = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery()) {
@@ -42,6 +59,24 @@ public final class Statements {
             }
             return found;
         }
+    }
+
+    default <T> Optional<T> first(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        return query(connection, text, reader, values).stream().findFirst();
+    }
+
+    default <K, V> Map<K, V> map(
+            Connection connection, String text, RowReader<Map.Entry<K, V>> reader, Object... values)
+            throws SQLException {
+        Map<K, V> found = new HashMap<>();
+        query(connection, text, reader, values).forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+        return found;
+    }
+
+    /** Returns the first column of the first row, if there is one; 0 for NULL. */
+    default Optional<Long> number(Connection connection, String text, Object... values) throws SQLException {
+        return first(connection, text, row -> row.getLong(1), values);
     }
 
     private static void bind(PreparedStatement statement, Object... values) throws SQLException {

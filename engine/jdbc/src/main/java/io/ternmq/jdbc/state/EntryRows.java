@@ -7,7 +7,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PartitionMessage;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Accesses {@code tern_entry}; {@link SharedState} specifies the operations. Immutable; runs on the thread that holds
@@ -35,9 +33,10 @@ public final class EntryRows {
         this.dialect = dialect;
     }
 
-    private String sql(String space, String text) {
+    /** Returns the dialect, provided that the schema has the table. */
+    private Dialect forSpace(String space) {
         dialect.requireVersion3(space);
-        return dialect.sql(text);
+        return dialect;
     }
 
     private static Entry entry(ResultSet row) throws SQLException {
@@ -45,40 +44,36 @@ public final class EntryRows {
     }
 
     public Optional<Entry> get(Connection connection, String space, String name) throws SQLException {
-        return Statements.query(connection, sql(space, SELECT + " AND name = ?"), EntryRows::entry, space, name)
-                .stream()
-                .findFirst();
+        return forSpace(space).first(connection, SELECT + " AND name = ?", EntryRows::entry, space, name);
     }
 
     public long version(Connection connection, String space, String name) throws SQLException {
-        String select = sql(space, "SELECT version FROM tern_entry WHERE space = ? AND name = ?");
-        List<Long> found = Statements.query(connection, select, row -> row.getLong(1), space, name);
-        return found.isEmpty() ? Entry.ABSENT : found.get(0);
+        String select = "SELECT version FROM tern_entry WHERE space = ? AND name = ?";
+        return forSpace(space).number(connection, select, space, name).orElse(Entry.ABSENT);
     }
 
     /** Returns the versions of all entries of a space by name, without their values. */
     public Map<String, Long> versions(Connection connection, String space) throws SQLException {
-        String select = sql(space, "SELECT name, version FROM tern_entry WHERE space = ?");
-        return Statements.query(connection, select, row -> Map.entry(row.getString(1), row.getLong(2)), space).stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        String select = "SELECT name, version FROM tern_entry WHERE space = ?";
+        return forSpace(space).map(connection, select, row -> Map.entry(row.getString(1), row.getLong(2)), space);
     }
 
     public List<Entry> list(Connection connection, String space, String after, int countMax) throws SQLException {
-        String select = sql(space, SELECT + " AND name > ? ORDER BY name LIMIT " + countMax);
-        return Statements.query(connection, select, EntryRows::entry, space, after);
+        String select = SELECT + " AND name > ? ORDER BY name LIMIT " + countMax;
+        return forSpace(space).query(connection, select, EntryRows::entry, space, after);
     }
 
     public List<Entry> listBackwards(Connection connection, String space, String before, int countMax)
             throws SQLException {
-        String select = sql(
-                space,
-                SELECT + " AND name " + (before.isEmpty() ? ">" : "<") + " ? ORDER BY name DESC LIMIT " + countMax);
-        return Statements.query(connection, select, EntryRows::entry, space, before);
+        String select =
+                SELECT + " AND name " + (before.isEmpty() ? ">" : "<") + " ? ORDER BY name DESC LIMIT " + countMax;
+        return forSpace(space).query(connection, select, EntryRows::entry, space, before);
     }
 
     public long stamp(Connection connection, String space) throws SQLException {
-        String select = sql(space, "SELECT coalesce(sum(version), 0) FROM tern_entry WHERE space = ?");
-        return Statements.query(connection, select, row -> row.getBigDecimal(1).longValue(), space)
+        String select = "SELECT coalesce(sum(version), 0) FROM tern_entry WHERE space = ?";
+        return forSpace(space)
+                .query(connection, select, row -> row.getBigDecimal(1).longValue(), space)
                 .get(0);
     }
 
@@ -92,47 +87,32 @@ public final class EntryRows {
             throw new InvalidRequestException(
                     entry.name() + ": " + value.length + " bytes (expected: at most " + VALUE_BYTES_MAX + ")");
         }
-        int changed = expected == Entry.ABSENT
-                ? Statements.update(
-                        connection,
-                        dialect.insertIgnore(
-                                "INSERT INTO tern_entry (space, name, version, value) VALUES (?, ?, ?, ?)"),
-                        space,
-                        entry.name(),
-                        entry.version(),
-                        value)
-                : Statements.update(
-                        connection,
-                        dialect.sql(
-                                "UPDATE tern_entry SET version = ?, value = ? WHERE space = ? AND name = ? AND version = ?"),
-                        entry.version(),
-                        value,
-                        space,
-                        entry.name(),
-                        expected);
-        return changed == 1 || version(connection, space, entry.name()) == entry.version();
+        String insert = "INSERT INTO tern_entry (space, name, version, value) VALUES (?, ?, ?, ?)";
+        String update = "UPDATE tern_entry SET version = ?, value = ? WHERE space = ? AND name = ? AND version = ?";
+        boolean isChanged = expected == Entry.ABSENT
+                ? dialect.insertIfAbsent(connection, insert, space, entry.name(), entry.version(), value)
+                : dialect.update(connection, update, entry.version(), value, space, entry.name(), expected) == 1;
+        return isChanged || version(connection, space, entry.name()) == entry.version();
     }
 
     /** Replaces an existing entry like {@link #put}, and sends a message in the same transaction. */
     public boolean putAndSend(Connection connection, String space, Entry entry, long expected, PartitionMessage sent)
             throws SQLException {
         NewMessage message = sent.message();
-        String verb = dialect.family().equals("mysql") ? "CALL" : "SELECT";
-        int changed = Statements.query(
-                        connection,
-                        sql(space, verb + " tern_put_and_send(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"),
-                        row -> row.getInt(1),
-                        space,
-                        entry.name(),
-                        expected,
-                        entry.version(),
-                        entry.value().getBytes(UTF_8),
-                        sent.part(),
-                        message.id(),
-                        message.sentMs(),
-                        message.props(),
-                        message.body())
-                .get(0);
+        String call = (dialect.isMySql() ? "CALL" : "SELECT") + " tern_put_and_send(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+        Object[] arguments = {
+            space,
+            entry.name(),
+            expected,
+            entry.version(),
+            entry.value().getBytes(UTF_8),
+            sent.part(),
+            message.id(),
+            message.sentMs(),
+            message.props(),
+            message.body()
+        };
+        long changed = forSpace(space).number(connection, call, arguments).orElseThrow();
         return changed == 1 || version(connection, space, entry.name()) == entry.version();
     }
 
@@ -145,13 +125,12 @@ public final class EntryRows {
     }
 
     public boolean delete(Connection connection, String space, String name, long expected) throws SQLException {
-        String delete = sql(space, "DELETE FROM tern_entry WHERE space = ? AND name = ? AND version = ?");
-        return Statements.update(connection, delete, space, name, expected) == 1;
+        String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ? AND version = ?";
+        return forSpace(space).update(connection, delete, space, name, expected) == 1;
     }
 
     public int deleteBefore(Connection connection, String space, String name) throws SQLException {
-        return Statements.update(
-                connection, sql(space, "DELETE FROM tern_entry WHERE space = ? AND name < ?"), space, name);
+        return forSpace(space).update(connection, "DELETE FROM tern_entry WHERE space = ? AND name < ?", space, name);
     }
 
     public Optional<String> update(

@@ -2,7 +2,6 @@ package io.ternmq.jdbc.state;
 
 import io.ternmq.UnsupportedException;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class ProcessIds {
     }
 
     private static Stream<String> running(Connection connection, Dialect dialect) throws SQLException {
-        String select = dialect.sql("SELECT id FROM $present WHERE until > $now ORDER BY id");
-        return Statements.query(connection, select, row -> row.getString(1)).stream();
+        String select = "SELECT id FROM $present WHERE until > $now ORDER BY id";
+        return dialect.query(connection, select, row -> row.getString(1)).stream();
     }
 }

@@ -2,7 +2,6 @@ package io.ternmq.jdbc.state;
 
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -97,11 +96,11 @@ public final class SharedState {
     /** Like {@link #acquire(String, Duration)}, on the thread that holds the connection. */
     public boolean acquire(Connection connection, String lease, Duration time) throws SQLException {
         EntryRows.checkName("lease", lease, LEASE_BYTES_MAX);
-        String update = dialect.sql(
-                "UPDATE tern_chore SET owner = ?, until = $now + ? WHERE name = ? AND (owner = ? OR until <= $now)");
-        String insert = dialect.insertIgnore("INSERT INTO tern_chore (owner, until, name) VALUES (?, $now + ?, ?)");
-        return Statements.update(connection, update, process, time.toMillis(), lease, process) == 1
-                || Statements.update(connection, insert, process, time.toMillis(), lease) == 1;
+        String update =
+                "UPDATE tern_chore SET owner = ?, until = $now + ? WHERE name = ? AND (owner = ? OR until <= $now)";
+        String insert = "INSERT INTO tern_chore (owner, until, name) VALUES (?, $now + ?, ?)";
+        return dialect.update(connection, update, process, time.toMillis(), lease, process) == 1
+                || dialect.insertIfAbsent(connection, insert, process, time.toMillis(), lease);
     }
 
     /** Ends a lease early, if this process holds it. */
@@ -111,8 +110,8 @@ public final class SharedState {
 
     /** Like {@link #release(String)}, on the thread that holds the connection. Returns whether the lease was held. */
     public boolean release(Connection connection, String lease) throws SQLException {
-        String update = dialect.sql("UPDATE tern_chore SET owner = NULL, until = 0 WHERE name = ? AND owner = ?");
-        return Statements.update(connection, update, lease, process) == 1;
+        String update = "UPDATE tern_chore SET owner = NULL, until = 0 WHERE name = ? AND owner = ?";
+        return dialect.update(connection, update, lease, process) == 1;
     }
 
     private <T> T call(String what, Session.Work<T> work) {

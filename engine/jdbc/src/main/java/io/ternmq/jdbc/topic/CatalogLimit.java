@@ -2,7 +2,6 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -30,9 +29,8 @@ enum CatalogLimit {
 
     /** @throws InvalidRequestException if adding this many would exceed the limit */
     void requireRoom(Connection connection, Dialect dialect, int added) throws SQLException {
-        String count = dialect.sql("SELECT count(*) FROM " + table);
         long total = added
-                + Statements.query(connection, count, row -> row.getLong(1)).get(0);
+                + dialect.number(connection, "SELECT count(*) FROM " + table).orElseThrow();
         if (total > max) {
             throw new InvalidRequestException(name().toLowerCase(Locale.ROOT) + ": " + total
                     + " in all (expected: at most " + max + "; delete unused ones first)");

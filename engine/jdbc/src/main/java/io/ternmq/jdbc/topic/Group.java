@@ -1,5 +1,8 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.jdbc.sql.Dialect;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Map;
 
 /**
@@ -18,6 +21,16 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
 
     public Group {
         attributes = Map.copyOf(attributes);
+    }
+
+    /** Returns the query for {@link #read}, up to its condition. */
+    public static String select(Dialect dialect) {
+        return "SELECT g.id, g.name, g.attempts, "
+                + new StoredAttributes(dialect, StoredAttributes.GROUPS).column("g.id") + " FROM tern_grp g WHERE ";
+    }
+
+    public static Group read(ResultSet row) throws SQLException {
+        return new Group(row.getInt(1), row.getString(2), row.getInt(3), StoredAttributes.read(row, 4));
     }
 
     public boolean isOrdered() {

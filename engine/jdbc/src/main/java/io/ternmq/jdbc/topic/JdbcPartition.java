@@ -1,6 +1,8 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.Partition;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,28 +16,33 @@ import java.util.List;
  */
 public record JdbcPartition(int id, Partition partition, List<Span> spans) {
 
+    /** The columns that {@link #read} expects first, of {@code tern_topic t} and {@code tern_part p}. */
+    public static final String COLUMNS = "t.name, p.no, p.id, p.log, p.first, p.earlier";
+
     public JdbcPartition {
         spans = List.copyOf(spans);
     }
 
     /**
-     * Creates a partition from its database row.
-     *
-     * @param log the number of the current log
-     * @param first the partition's first offset in the current log
-     * @param earlier the partition's first offset in each older log, as space-separated {@code logNumber:offset} pairs
+     * The column {@code first} is the partition's first offset in the current log. The column {@code earlier} has its
+     * first offset in each older log, as space-separated {@code logNumber:offset} pairs.
      */
-    public static JdbcPartition of(int id, Partition partition, long log, long first, String earlier) {
+    public static JdbcPartition read(ResultSet row) throws SQLException {
         List<Span> spans = new ArrayList<>();
-        for (String each : earlier.split(" ", -1)) {
+        for (String each : row.getString(6).split(" ", -1)) {
             int colon = each.indexOf(':');
             if (colon > 0) {
                 spans.add(
                         new Span(Long.parseLong(each.substring(0, colon)), Long.parseLong(each.substring(colon + 1))));
             }
         }
-        spans.add(new Span(log, first));
-        return new JdbcPartition(id, partition, spans);
+        spans.add(new Span(row.getLong(4), row.getLong(5)));
+        return new JdbcPartition(row.getInt(3), partition(row), spans);
+    }
+
+    /** Reads a row that starts with the topic name and the partition number. */
+    public static Partition partition(ResultSet row) throws SQLException {
+        return new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(2));
     }
 
     /** Returns the number of the log that receives new messages. */

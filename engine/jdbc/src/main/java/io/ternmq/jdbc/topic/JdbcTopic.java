@@ -1,9 +1,12 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.QueueSelector;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
 
@@ -23,6 +26,26 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
 
     public List<Partition> partitions() {
         return parts.stream().map(JdbcPartition::partition).toList();
+    }
+
+    List<Partition> writablePartitions() {
+        return List.copyOf(partitions().subList(0, Math.min(writable, parts.size())));
+    }
+
+    /**
+     * Selects the partition for a message that the engine itself sends.
+     *
+     * @param keys passed to the selector
+     */
+    public JdbcPartition route(QueueSelector selector, List<String> keys, Map<String, String> properties) {
+        Message message = Message.to(name).keys(keys);
+        String orderingGroup = properties.get(PropertyNames.SHARDING_KEY);
+        if (orderingGroup != null) {
+            message = message.orderingGroup(orderingGroup);
+        } else if (isPrioritized()) {
+            return ofPriority(properties.getOrDefault(PropertyNames.PRIORITY, ""));
+        }
+        return parts.get(selector.select(message, writablePartitions()).id());
     }
 
     /** Returns whether each partition is one priority. */

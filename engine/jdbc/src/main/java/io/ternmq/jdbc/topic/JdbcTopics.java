@@ -1,15 +1,10 @@
 package io.ternmq.jdbc.topic;
 
-import static io.ternmq.jdbc.sql.Statements.update;
-
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,13 +55,7 @@ public final class JdbcTopics {
         if (cached != null) {
             return cached;
         }
-        return getOrCreate(name).thenApply(JdbcTopics::writable);
-    }
-
-    private static List<Partition> writable(JdbcTopic jdbcTopic) {
-        return List.copyOf(jdbcTopic
-                .partitions()
-                .subList(0, Math.min(jdbcTopic.writable(), jdbcTopic.parts().size())));
+        return getOrCreate(name).thenApply(JdbcTopic::writablePartitions);
     }
 
     /** Returns the cached topic, or null if it does not exist or is not cached. */
@@ -131,8 +120,7 @@ public final class JdbcTopics {
 
     /** Loads a topic from the database; empty if it does not exist. */
     public CompletableFuture<Optional<JdbcTopic>> find(String name) {
-        return session.submit(
-                "loading topic '" + name + "'", connection -> Optional.ofNullable(load(connection, name)));
+        return session.submit("loading topic '" + name + "'", connection -> refresh(connection, name));
     }
 
     /**
@@ -170,16 +158,15 @@ public final class JdbcTopics {
         JdbcTopic existing = load(connection, name);
         Map<String, String> changes =
                 topicAttributes.checked(connection, existing == null ? Map.of() : existing.attributes(), attributes);
-        if (existing == null
-                // insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits
-                || existing.parts().size() < count) {
+        // Insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits.
+        if (existing == null || existing.parts().size() < count) {
             if (isLimited) {
                 int added = existing == null ? count : count - existing.parts().size();
                 CatalogLimit.PARTITIONS.requireRoom(connection, dialect, added);
             }
             insert(connection, name, count);
         }
-        update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
+        dialect.update(connection, "UPDATE tern_topic SET partitions = ? WHERE name = ?", count, name);
         JdbcTopic jdbcTopic = load(connection, name);
         if (jdbcTopic != null && !changes.isEmpty()) {
             topicAttributes.change(connection, jdbcTopic.id(), changes);
@@ -192,26 +179,21 @@ public final class JdbcTopics {
     }
 
     private void insert(Connection connection, String name, int count) throws SQLException {
-        update(
-                connection,
-                dialect.insertIgnore("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"),
-                name,
-                count);
+        dialect.insertIfAbsent(connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
         // Insert all partitions in one statement. A process that saw only some of them would route keys differently
         // from other processes.
-        String part = dialect.family().equals("mysql")
+        String part = dialect.isMySql()
                 ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
                 : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, n.no, l.number, 0, ''";
-        String numbers = dialect.family().equals("mysql")
+        String numbers = dialect.isMySql()
                 ? IntStream.range(0, count)
                         .mapToObj(no -> "SELECT " + no + " AS no")
                         .collect(Collectors.joining(" UNION ALL "))
                 : "SELECT generate_series(0, " + (count - 1) + ") AS no";
-        update(
+        dialect.insertIfAbsent(
                 connection,
-                dialect.insertIgnore(
-                        part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
-                                + " CROSS JOIN (" + numbers + ") n WHERE t.name = ? ORDER BY n.no"),
+                part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l" + " CROSS JOIN ("
+                        + numbers + ") n WHERE t.name = ? ORDER BY n.no",
                 name);
     }
 
@@ -226,10 +208,9 @@ public final class JdbcTopics {
             if (jdbcTopic == null) {
                 return false;
             }
-            boolean deleted =
-                    update(connection, dialect.sql("DELETE FROM tern_topic WHERE id = ?"), jdbcTopic.id()) == 1;
+            boolean deleted = dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", jdbcTopic.id()) == 1;
             for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
-                update(connection, dialect.sql("DELETE FROM tern_part WHERE id = ?"), jdbcPartition.id());
+                dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", jdbcPartition.id());
                 dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + jdbcPartition.id());
                 deleteProgress(connection, "part", jdbcPartition.id());
             }
@@ -247,36 +228,26 @@ public final class JdbcTopics {
     }
 
     /** Reloads one topic, on the thread that holds the connection. */
-    public void refresh(Connection connection, String name) throws SQLException {
-        JdbcTopic unused = load(connection, name);
+    public Optional<JdbcTopic> refresh(Connection connection, String name) throws SQLException {
+        return Optional.ofNullable(load(connection, name));
     }
 
     private @Nullable JdbcTopic load(Connection connection, String name) throws SQLException {
-        String select = "SELECT t.id, t.name, t.partitions, p.id, p.no, p.log, p.first, p.earlier, "
-                + topicAttributes.column("t.id")
+        record Row(JdbcPartition part, int id, int writable, Map<String, String> attributes) {}
+        String select = "SELECT " + JdbcPartition.COLUMNS + ", t.id, t.partitions, " + topicAttributes.column("t.id")
                 + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.name = ? ORDER BY p.no";
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select))) {
-            statement.setString(1, name);
-            try (ResultSet rows = statement.executeQuery()) {
-                List<JdbcPartition> parts = new ArrayList<>();
-                int id = 0;
-                int count = 0;
-                Map<String, String> attributes = Map.of();
-                while (rows.next()) {
-                    id = rows.getInt(1);
-                    count = rows.getInt(3);
-                    attributes = StoredAttributes.read(rows, 9);
-                    Partition partition = new Partition(name, BROKER, rows.getInt(5));
-                    parts.add(JdbcPartition.of(
-                            rows.getInt(4), partition, rows.getLong(6), rows.getLong(7), rows.getString(8)));
-                }
-                if (parts.isEmpty()) {
-                    evict(name);
-                    return null;
-                }
-                return cache(new JdbcTopic(id, name, count, parts, attributes));
-            }
+        List<Row> rows = dialect.query(
+                connection,
+                select,
+                row -> new Row(JdbcPartition.read(row), row.getInt(7), row.getInt(8), StoredAttributes.read(row, 9)),
+                name);
+        if (rows.isEmpty()) {
+            evict(name);
+            return null;
         }
+        List<JdbcPartition> parts = rows.stream().map(Row::part).toList();
+        Row topic = rows.get(0);
+        return cache(new JdbcTopic(topic.id(), name, topic.writable(), parts, topic.attributes()));
     }
 
     private JdbcTopic cache(JdbcTopic jdbcTopic) {
@@ -285,7 +256,7 @@ public final class JdbcTopics {
             writable.clear();
         }
         known.put(jdbcTopic.name(), jdbcTopic);
-        writable.put(jdbcTopic.name(), CompletableFuture.completedFuture(writable(jdbcTopic)));
+        writable.put(jdbcTopic.name(), CompletableFuture.completedFuture(jdbcTopic.writablePartitions()));
         return jdbcTopic;
     }
 
@@ -319,8 +290,8 @@ public final class JdbcTopics {
                 if (isLimited) {
                     CatalogLimit.GROUPS.requireRoom(connection, dialect, 1);
                 }
-                String insertion = dialect.insertIgnore("INSERT INTO tern_grp (name, attempts) VALUES (?, ?)");
-                update(connection, insertion, name, 1 + RETRIES);
+                dialect.insertIfAbsent(
+                        connection, "INSERT INTO tern_grp (name, attempts) VALUES (?, ?)", name, 1 + RETRIES);
                 found = loadGroup(connection, name);
             }
             if (found == null) {
@@ -369,21 +340,13 @@ public final class JdbcTopics {
                 .thenCompose(changes -> getOrCreateGroupWithinLimit(name)
                         .thenCompose(group -> session.submit(operation, connection -> {
                             if (attempts > 0) {
-                                update(
-                                        connection,
-                                        dialect.sql("UPDATE tern_grp SET attempts = ? WHERE id = ?"),
-                                        attempts,
-                                        group.id());
+                                String update = "UPDATE tern_grp SET attempts = ? WHERE id = ?";
+                                dialect.update(connection, update, attempts, group.id());
                             }
                             groupAttributes.change(connection, group.id(), changes);
-                            return refresh(connection, group);
+                            refreshGroup(connection, name);
+                            return current(group);
                         })));
-    }
-
-    /** Reloads a group, on the thread that holds the connection, and returns it like {@link #current}. */
-    public Group refresh(Connection connection, Group group) throws SQLException {
-        Group unused = loadGroup(connection, group.name());
-        return current(group);
     }
 
     /** Returns a group with its latest known settings; the group itself if it has been deleted. */
@@ -393,13 +356,7 @@ public final class JdbcTopics {
     }
 
     private @Nullable Group loadGroup(Connection connection, String name) throws SQLException {
-        String select =
-                "SELECT g.id, g.attempts, " + groupAttributes.column("g.id") + " FROM tern_grp g WHERE g.name = ?";
-        List<Group> found = Statements.query(
-                connection,
-                dialect.sql(select),
-                row -> new Group(row.getInt(1), name, row.getInt(2), StoredAttributes.read(row, 3)),
-                name);
+        List<Group> found = dialect.query(connection, Group.select(dialect) + "g.name = ?", Group::read, name);
         if (found.isEmpty()) {
             groups.remove(name);
             return null;
@@ -420,7 +377,7 @@ public final class JdbcTopics {
                 return false;
             }
             groups.remove(name);
-            boolean deleted = update(connection, dialect.sql("DELETE FROM tern_grp WHERE id = ?"), group.id()) == 1;
+            boolean deleted = dialect.update(connection, "DELETE FROM tern_grp WHERE id = ?", group.id()) == 1;
             deleteProgress(connection, "grp", group.id());
             groupAttributes.delete(connection, group.id());
             return deleted;
@@ -438,7 +395,7 @@ public final class JdbcTopics {
             tables.add("tern_offer");
         }
         for (String table : tables) {
-            update(connection, dialect.sql("DELETE FROM " + table + " WHERE " + column + " = ?"), number);
+            dialect.update(connection, "DELETE FROM " + table + " WHERE " + column + " = ?", number);
         }
     }
 }

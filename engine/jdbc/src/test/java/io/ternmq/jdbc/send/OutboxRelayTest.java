@@ -2,6 +2,7 @@ package io.ternmq.jdbc.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
@@ -21,7 +22,7 @@ class OutboxRelayTest {
     void aMessageWithALongDelayDoesNotPostponeTheNextPass() {
         Dialect dialect = new PostgresDialect("tern_", 2);
         List<Duration> scheduled = new ArrayList<>();
-        try (Session session = new Session(
+        try (Session session = Sessions.dedicated(
                 "unused",
                 () -> {
                     throw new SQLException("no database is needed");
@@ -32,7 +33,7 @@ class OutboxRelayTest {
                     session,
                     dialect,
                     new DatabaseClock(() -> 0, 0),
-                    parts -> {},
+                    () -> {},
                     (delay, task) -> {
                         scheduled.add(delay);
                         return () -> {};

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.TernMQException;
+import io.ternmq.jdbc.server.Sessions;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +26,7 @@ class SessionTest {
         List<Session> sessions = new ArrayList<>();
         List<CompletableFuture<Boolean>> asked = new ArrayList<>();
         for (int i = 0; i < SESSIONS; i++) {
-            var session = new Session(
+            var session = Sessions.dedicated(
                     "test-" + i, () -> neverOpen(waiting), new PostgresDialect("tern_", 2), System::nanoTime);
             sessions.add(session);
             asked.add(session.submit("testing", connection -> true));
@@ -42,8 +43,8 @@ class SessionTest {
     @Timeout(60)
     void closingDoesNotWaitForConnectionsThatCannotBeGivenBack() throws Exception {
         var closing = new CountDownLatch(1);
-        var session =
-                new Session("test", () -> neverClosed(closing), new PostgresDialect("tern_", 2), System::nanoTime);
+        var session = Sessions.dedicated(
+                "test", () -> neverClosed(closing), new PostgresDialect("tern_", 2), System::nanoTime);
         assertThat(session.submit("testing", connection -> true).join()).isTrue();
         Session.closeAll(Duration.ofMillis(50), session);
         closing.await();

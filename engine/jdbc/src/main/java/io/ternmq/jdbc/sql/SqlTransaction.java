@@ -1,0 +1,24 @@
+package io.ternmq.jdbc.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Runs several statements atomically. */
+public final class SqlTransaction {
+    private SqlTransaction() {}
+
+    /** @param connection in auto-commit mode, to which it returns */
+    public static <T> T run(Connection connection, Session.Work<T> work) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            T result = work.run(connection);
+            connection.commit();
+            return result;
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
+        }
+    }
+}
