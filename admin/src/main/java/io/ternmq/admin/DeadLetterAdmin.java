@@ -94,8 +94,7 @@ public interface DeadLetterAdmin {
     /**
      * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
      * at least the first offset. A dead letter that has no topic to go to is not redriven, and its outcome reports the
-     * problem. A database also skips a dead letter that is already marked as redriven, so that concurrent runs do not
-     * send it twice.
+     * problem. The same holds for one that is already marked as redriven, so that concurrent runs do not send it twice.
      *
      * @return an outcome for each offset that was attempted
      */

@@ -387,6 +387,21 @@ class ServerAdminTest {
     }
 
     @OnEachEngine
+    void aRedrivenRequestIsAnOrdinaryMessage(Setup setup) {
+        open(setup, 1);
+        var unused = mq.requestAsync(Message.to(topic).body("late"), Duration.ofMinutes(1));
+        Lease lease = receive(group);
+        lease.deadLetter();
+        eventually(() -> assertThat(admin.deadLetters().summaries()).contains(new Summary(group, 1, 1)));
+        DeadLetter dead = admin.deadLetters().redrive(group, lease.message().id(), Edit.NONE);
+        assertThat(dead.message().properties()).containsKey("CORRELATION_ID");
+        assertThat(receive(group).message().text()).isEqualTo("late");
+        assertThat(admin.messages().get(topic, lease.message().id()).properties())
+                .containsKey("REDRIVEN_FROM")
+                .doesNotContainKey("CORRELATION_ID");
+    }
+
+    @OnEachEngine
     void jobsAndBatchesResolveEachDeadLetterOnce(Setup setup) {
         open(setup, 1);
         List<String> ids = deadLetters("a", "b", "c", "d");
@@ -397,9 +412,9 @@ class ServerAdminTest {
         assertThat(admin.deadLetters().retryAt(group, new DeadLetterAdmin.Batch(List.of(1L))))
                 .extracting("problem")
                 .containsOnlyNulls();
-        assertThat(admin.deadLetters().redriveAt(group, new DeadLetterAdmin.Batch(List.of(9L))))
+        assertThat(admin.deadLetters().redriveAt(group, new DeadLetterAdmin.Batch(List.of(9L, 1L))))
                 .extracting("problem")
-                .containsExactly("it no longer exists");
+                .containsExactly("it no longer exists", "it was redriven before");
         JobAdmin.Job named = finished(admin.deadLetters()
                 .startRedrive(group, new DeadLetterAdmin.Redrive(List.of("missing", ids.get(2)), 1_000, null)));
         assertThat(named)

@@ -65,7 +65,9 @@ public final class AdminExecutor implements AutoCloseable {
                 broker::timeMs,
                 () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(broker.timeMs()),
                 shard::label,
-                failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
+                failure -> failure instanceof RejectedException rejected
+                        ? rejected.detail()
+                        : failure instanceof AdminException rejection ? rejection.detail() : null,
                 LOG::error);
         this.shared = new AdminService.Shared(
                 shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());

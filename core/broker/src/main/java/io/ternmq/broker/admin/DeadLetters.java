@@ -1,13 +1,10 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.admin.JobAdmin;
-import io.ternmq.admin.MessageAdmin.Edit;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
-import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.common.Redrives;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -15,6 +12,7 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
@@ -33,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,26 +39,23 @@ import org.jspecify.annotations.Nullable;
  * Lists, retries, redrives and purges dead letters. A setting in the log holds the redrive marks, which record the dead
  * letters that have been retried or redriven. It is written atomically with each resent message. Admin threads only.
  */
-public final class DeadLetters implements DeadLetterAdmin {
+public final class DeadLetters extends Redrives {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
     /** The maximum number of groups in one search. */
     private static final int SEARCHED_MAX = 512;
-
-    /** A batch stops after this long, well within the time that a command waits for its response. */
-    private static final long BATCH_MS_MAX = 1_000;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final ShardAccess shard;
     private final Messages messages;
-    private final Jobs jobs;
     private final Lock redriveLock;
 
     /** @param redriveLock shared by all instances; held during a redrive, from reading the marks until they are saved */
     DeadLetters(ShardAccess shard, Jobs jobs, Lock redriveLock) {
+        super(jobs, shard.shard()::timeMs);
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.jobs = jobs;
+
         this.redriveLock = redriveLock;
     }
 
@@ -76,6 +71,7 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     /** Returns the group's dead-letter counts, which are zero if it never had any. */
+    @Override
     public Summary summary(String group) {
         Topic topic = shard.find(Names.deadLetterTopic(group));
         if (topic == null) {
@@ -147,105 +143,41 @@ public final class DeadLetters implements DeadLetterAdmin {
         return view(messages.get(topic.name(), id), marks(topic));
     }
 
-    /** Selects who receives a resent dead letter. */
-    private enum Action {
-        RETRY,
-        REDRIVE
-    }
-
     @Override
-    public DeadLetter retry(String group, String id, Edit edit) {
-        if (edit.topic() != null) {
-            throw AdminErrors.illegal(
-                    "topic: " + edit.topic() + " (expected: none in a retry; a redrive can change the topic)");
-        }
-        return resend(Action.RETRY, group, id, edit);
-    }
-
-    @Override
-    public DeadLetter redrive(String group, String id, Edit edit) {
-        return resend(Action.REDRIVE, group, id, edit);
-    }
-
-    private DeadLetter resend(Action action, String group, String id, Edit edit) {
-        DeadLetter dead = get(group, id);
-        resendOrThrow(action, group, dead.message().offset(), edit);
-        return dead;
-    }
-
-    private void resendOrThrow(Action action, String group, long offset, Edit edit) {
-        RejectedException problem = resend(action, group, offset, edit);
-        if (problem != null) {
-            throw problem;
-        }
-    }
-
-    @Override
-    public List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
-        return resendAt(Action.RETRY, group, batch);
-    }
-
-    @Override
-    public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
-        return resendAt(Action.REDRIVE, group, batch);
-    }
-
-    private List<JobAdmin.StepOutcome> resendAt(Action action, String group, Batch batch) {
+    protected void requireResendable(String group) {
         shard.principal().requireOperator();
-        List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
-        long deadlineMs = shard.shard().timeMs() + BATCH_MS_MAX;
-        try {
-            for (long offset : batch.offsets()) {
-                RejectedException problem = resend(action, group, offset, Edit.NONE);
-                outcomes.add(new JobAdmin.StepOutcome(
-                        Long.toString(offset), problem == null ? null : problem.detail(), null));
-                if (shard.shard().timeMs() >= deadlineMs) {
-                    break;
-                }
-            }
-        } catch (RejectedException rejection) {
-            if (outcomes.isEmpty()) { // otherwise the caller gets the rejection in its next batch
-                throw rejection;
-            }
-        }
-        return outcomes;
+        topic(group);
     }
 
-    /**
-     * Stores a copy of the dead letter together with its mark.
-     *
-     * @return null on success, otherwise why this dead letter cannot be sent
-     * @throws RejectedException for a failure that is not specific to this dead letter
-     */
-    private @Nullable RejectedException resend(Action action, String group, long offset, Edit edit) {
+    @Override
+    protected ResendResult resend(Resend resend, long offset) {
         redriveLock.lock();
         try {
-            Topic dead = topic(group);
+            Topic dead = topic(resend.group());
             MessageRecord record = read(dead.queueNo(0), offset);
             if (record == null) {
-                return new RejectedException(ErrorCode.UNKNOWN_MESSAGE, "it no longer exists");
+                return ResendResult.MISSING;
             }
-            String topic = edit.topic() == null ? originTopic(record::property) : edit.topic();
-            if (topic == null) {
-                return AdminErrors.illegal("its original topic is unknown");
+            long position = firstPosition(dead.queueNo(0), offset, record.position());
+            if (resend.skipsMarked() && marks(dead).isRedriven(offset, position)) {
+                return ResendResult.MARKED;
             }
-            if (shard.catalog().topic(topic) == null) {
-                return new RejectedException(ErrorCode.UNKNOWN_TOPIC, "topic '" + topic + "' does not exist");
-            }
+            String topic = resend.topic(
+                    ResentProperties.originTopic(record::property),
+                    name -> shard.catalog().topic(name) != null);
             Map<String, String> added = new HashMap<>();
-            added.put(ResendRequest.REDRIVEN_FROM, new OffsetMessageId(record.storeHost(), record.position()).encode());
-            if (action == Action.RETRY) {
+            added.put(PropertyNames.REDRIVEN_FROM, new OffsetMessageId(record.storeHost(), record.position()).encode());
+            if (resend.isRetry()) {
                 added.put(PropertyNames.RETRY_TOPIC, topic);
                 added.put(
                         PropertyNames.ORIGIN_MESSAGE_ID,
                         Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
             }
-            SentMessage unused = shard.producer()
-                    .send(ResendRequest.of(record, action == Action.RETRY ? retryTopic(group) : topic)
-                            .with(edit.body(), Objects.requireNonNullElse(edit.properties(), Map.of()))
-                            .with(null, added)
-                            .with(mark(dead, offset, firstPosition(dead.queueNo(0), offset, record.position()))));
-            return null;
+            ResendRequest copy = ResendRequest.of(record, resend.isRetry() ? retryTopic(resend.group()) : topic)
+                    .with(resend.edit().body(), resend.edit().properties())
+                    .with(null, added);
+            shard.producer().send(copy.with(mark(dead, offset, position)));
+            return ResendResult.SENT;
         } finally {
             redriveLock.unlock();
         }
@@ -335,91 +267,24 @@ public final class DeadLetters implements DeadLetterAdmin {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    private static @Nullable String originTopic(Function<String, @Nullable String> property) {
-        String origin = property.apply(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
-        return origin == null ? property.apply(PropertyNames.RETRY_TOPIC) : origin;
-    }
-
     @Override
-    public JobAdmin.Job startRetry(String group, Redrive options) {
-        return start(Action.RETRY, group, options);
-    }
-
-    @Override
-    public JobAdmin.Job startRedrive(String group, Redrive redrive) {
-        return start(Action.REDRIVE, group, redrive);
-    }
-
-    private JobAdmin.Job start(Action action, String group, Redrive options) {
-        shard.principal().requireOperator();
+    protected LongSupplier unmarkedOffsets(String group) {
         Topic topic = topic(group);
-        List<String> ids = options.ids();
-        return jobs.start(
-                (action == Action.RETRY ? "retry dead letters of " : "redrive dead letters of ") + group,
-                ids == null ? summary(group).left() : ids.size(),
-                options.perSecond(),
-                options.jobId(),
-                ids == null ? all(action, group, topic) : some(action, group, ids));
-    }
-
-    /** Covers only the dead letters that exist now, because later ones may be resent ones that failed again. */
-    private Jobs.Work all(Action action, String group, Topic topic) {
         int queueNo = topic.queueNo(0);
         long end = shard.shard().queues().maxOffset(queueNo);
-        return new Jobs.Work() {
-            private long offset = shard.shard().queues().minOffset(queueNo);
-
-            @Override
-            public String subject() {
-                return Long.toString(offset - 1);
-            }
-
-            @Override
-            public boolean step() {
-                redriveLock.lock();
-                try {
-                    RedriveMarks marks = marks(topic);
-                    IndexEntries entry = new IndexEntries(1);
-                    offset = Math.max(offset, marks.floor());
-                    while (offset < end) {
-                        long at = offset++;
-                        if (exists(queueNo, at, entry)
-                                && !marks.isRedriven(at, firstPosition(queueNo, at, entry.position(0)))) {
-                            resendOrThrow(action, group, at, Edit.NONE);
-                            return true;
-                        }
-                    }
-                    return false;
-                } finally {
-                    redriveLock.unlock();
+        long[] next = {shard.shard().queues().minOffset(queueNo)};
+        return () -> {
+            RedriveMarks marks = marks(topic);
+            IndexEntries entry = new IndexEntries(1);
+            next[0] = Math.max(next[0], marks.floor());
+            while (next[0] < end) {
+                long at = next[0]++;
+                if (exists(queueNo, at, entry)
+                        && !marks.isRedriven(at, firstPosition(queueNo, at, entry.position(0)))) {
+                    return at;
                 }
             }
-
-            @Override
-            public void end() {}
-        };
-    }
-
-    private Jobs.Work some(Action action, String group, List<String> ids) {
-        return new Jobs.Work() {
-            private int next;
-
-            @Override
-            public String subject() {
-                return ids.get(next - 1);
-            }
-
-            @Override
-            public boolean step() {
-                if (next == ids.size()) {
-                    return false;
-                }
-                DeadLetter unused = resend(action, group, ids.get(next++), Edit.NONE);
-                return true;
-            }
-
-            @Override
-            public void end() {}
+            return -1;
         };
     }
 
@@ -455,7 +320,7 @@ public final class DeadLetters implements DeadLetterAdmin {
         return new DeadLetter(
                 message.topic().substring(Names.DEAD_LETTER_PREFIX.length()),
                 message,
-                originTopic(message.properties()::get),
+                ResentProperties.originTopic(message.properties()::get),
                 marks.isRedriven(message.offset(), position));
     }
 

@@ -4,12 +4,11 @@ import io.ternmq.broker.send.AtomicProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,34 +33,7 @@ record ResendRequest(
         AppendRule alongside)
         implements AtomicProduceRequest {
 
-    /** The property that holds the offset id of the message that this one is a copy of. */
-    static final String REDRIVEN_FROM = "REDRIVEN_FROM";
-
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
-
-    /**
-     * The properties that are removed before resending: those added by failed deliveries, and those that would delay
-     * the new delivery.
-     */
-    private static final Set<String> STRIPPED_PROPERTIES = Set.of(
-            PropertyNames.RETRY_TOPIC,
-            PropertyNames.ORIGIN_MESSAGE_ID,
-            PropertyNames.DEAD_LETTER_ORIGIN_TOPIC,
-            PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID,
-            PropertyNames.RECONSUME_TIME,
-            PropertyNames.MAX_RECONSUME_TIMES,
-            PropertyNames.DELAY_LEVEL,
-            PropertyNames.REAL_TOPIC,
-            PropertyNames.REAL_QUEUE_ID,
-            PropertyNames.TIMER_DELIVER_MS,
-            PropertyNames.TIMER_DELAY_SECONDS,
-            PropertyNames.TIMER_DELAY_MS,
-            PropertyNames.TIMER_OUT_MS,
-            PropertyNames.TRANSACTION_PREPARED,
-            PropertyNames.FIRST_POP_TIME,
-            PropertyNames.POP_CHECK,
-            PropertyNames.FAILURE,
-            PropertyNames.FAILURE_MS);
 
     ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
         this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE);
@@ -70,16 +42,21 @@ record ResendRequest(
     static ResendRequest of(MessageRecord record, String topic) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
-        properties.keySet().removeAll(STRIPPED_PROPERTIES);
+
         return new ResendRequest(
-                topic, properties, record.body(), record.flag(), record.sysFlag() & KEPT_FLAGS, record.bornTimestamp());
+                topic,
+                ResentProperties.kept(properties),
+                record.body(),
+                record.flag(),
+                record.sysFlag() & KEPT_FLAGS,
+                record.bornTimestamp());
     }
 
-    /** Returns a copy with additional properties and, unless null, a new body. */
-    ResendRequest with(byte @Nullable [] newBody, Map<String, String> more) {
-        Map<String, String> all = new LinkedHashMap<>(properties);
-        all.putAll(more);
-        all.values().removeIf(String::isEmpty);
+    /** Returns a copy with changed properties and, unless null, a new body. */
+    ResendRequest with(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
+        Map<String, String> all = ResentProperties.edited(properties, changes);
+        all.values().removeIf(String::isEmpty); // the log cannot store them
+
         return newBody == null
                 ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside)
                 : new ResendRequest(topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs, alongside);

@@ -163,7 +163,7 @@ public final class TimedMessages implements TimerAdmin {
                             .with(
                                     null,
                                     // marks the copy as an intentional duplicate
-                                    Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId()));
+                                    Map.of(PropertyNames.REDRIVEN_FROM, timer.offsetId()));
                     return true;
                 });
             }

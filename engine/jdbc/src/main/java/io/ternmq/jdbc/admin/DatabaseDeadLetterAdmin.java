@@ -1,22 +1,19 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.admin.JobAdmin;
-import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.common.Redrives;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,21 +21,17 @@ import org.jspecify.annotations.Nullable;
  * The dead letters of a queue in a database. A retry is a redrive whose copy is marked with the group. All other groups
  * skip that copy, as if their filter had rejected it.
  */
-final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
+final class DatabaseDeadLetterAdmin extends Redrives {
     private static final String MARKS =
             " FROM tern_once WHERE grp = " + Resender.RESOLVED_GROUP + " AND part = ? AND pos >= ?";
 
-    /** A batch stops after this long, well within the time that a command waits for its response. */
-    private static final long BATCH_MS_MAX = 1_000;
-
     private final AdminContext context;
     private final Resender resender;
-    private final Jobs jobs;
 
     DatabaseDeadLetterAdmin(AdminContext context, Resender resender, Jobs jobs) {
+        super(jobs, context::nowMs);
         this.context = context;
         this.resender = resender;
-        this.jobs = jobs;
     }
 
     private TopicState topic(String group) {
@@ -122,7 +115,7 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
                 .map(message -> new DeadLetter(
                         group(message.topic()),
                         message,
-                        message.properties().get(PropertyNames.RETRY_TOPIC),
+                        ResentProperties.originTopic(message.properties()::get),
                         resolved.contains(message.offsetId())))
                 .toList();
     }
@@ -140,161 +133,47 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
 
     @Override
     public DeadLetter get(String group, String id) {
-        return letter(context.search().get(topic(group), id));
-    }
-
-    private DeadLetter letter(LogEntry entry) {
+        LogEntry entry = context.search().get(topic(group), id);
         return letters(List.of(entry), false, Integer.MAX_VALUE).stream()
                 .findFirst()
                 .orElseThrow(() -> Rejections.unknownMessage(entry.range().topic(), entry.offsetId()));
     }
 
     @Override
-    public DeadLetter redrive(String group, String id, MessageAdmin.Edit edit) {
-        return resolve(group, null, id, edit);
+    protected void requireResendable(String group) {
+        topic(group);
     }
 
     @Override
-    public DeadLetter retry(String group, String id, MessageAdmin.Edit edit) {
-        if (edit.topic() != null) {
-            throw AdminException.invalid(
-                    "topic: " + edit.topic() + " (expected: none, a retry goes to the original topic)");
-        }
-        return resolve(group, group, id, edit);
-    }
-
-    /** @param only the only group that receives the message; null for all */
-    private DeadLetter resolve(String group, @Nullable String only, String id, MessageAdmin.Edit edit) {
-        LogEntry entry = context.search().get(topic(group), id);
-        DeadLetter before = letter(entry);
-        boolean unused = resender.resolve(entry, only, edit, false);
-        return before;
+    protected Summary summary(String group) {
+        return summary(range(group));
     }
 
     @Override
-    public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
-        return resolveAt(range(group), null, batch);
+    protected ResendResult resend(Resend resend, long offset) {
+        return context.rows()
+                .entry(range(resend.group()), offset)
+                .map(entry -> resender.resolve(entry, resend) ? ResendResult.SENT : ResendResult.MARKED)
+                .orElse(ResendResult.MISSING);
     }
 
     @Override
-    public List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
-        return resolveAt(range(group), group, batch);
-    }
-
-    private List<JobAdmin.StepOutcome> resolveAt(LogRange range, @Nullable String only, Batch batch) {
-        List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
-        long deadlineMs = context.nowMs() + BATCH_MS_MAX;
-        for (long offset : batch.offsets()) {
-            String problem;
-            try {
-                problem = context.rows()
-                        .entry(range, offset)
-                        .map(entry -> resender.resolve(entry, only, MessageAdmin.Edit.NONE, true)
-                                ? ""
-                                : "it was redriven before")
-                        .orElse("it no longer exists");
-            } catch (AdminException rejected) {
-                problem = rejected.detail();
-            }
-            outcomes.add(new JobAdmin.StepOutcome(Long.toString(offset), problem.isEmpty() ? null : problem, null));
-            if (context.nowMs() >= deadlineMs) {
-                break;
-            }
-        }
-        return outcomes;
-    }
-
-    @Override
-    public JobAdmin.Job startRedrive(String group, Redrive redrive) {
-        return start("redrive", group, null, redrive);
-    }
-
-    @Override
-    public JobAdmin.Job startRetry(String group, Redrive options) {
-        return start("retry", group, group, options);
-    }
-
-    private JobAdmin.Job start(String verb, String group, @Nullable String only, Redrive options) {
+    protected LongSupplier unmarkedOffsets(String group) {
         LogRange range = range(group);
-        List<String> ids = options.ids();
-        return jobs.start(
-                verb + " dead letters of " + group,
-                ids == null ? summary(range).left() : ids.size(),
-                options.perSecond(),
-                options.jobId(),
-                ids == null ? new AllLeft(range, only) : new Named(group, only, ids.iterator()));
-    }
-
-    /** Each step stores its own mark, so a job has nothing to save at its end. */
-    private abstract static class Steps implements Jobs.Work {
-        String subject = "";
-
-        @Override
-        public final String subject() {
-            return subject;
-        }
-
-        @Override
-        public final void end() {}
-    }
-
-    /**
-     * Stops at the end offset from when the job started, because later dead letters may be redriven ones that failed
-     * again.
-     */
-    private final class AllLeft extends Steps {
-        private final LogRange range;
-        private final @Nullable String only;
-        private final Deque<LogEntry> left = new ArrayDeque<>();
-        private long offset;
-
-        AllLeft(LogRange range, @Nullable String only) {
-            this.range = range;
-            this.only = only;
-        }
-
-        @Override
-        public boolean step() {
-            while (!left.isEmpty() || offset < range.end()) {
-                LogEntry entry = left.poll();
-                if (entry == null) {
-                    LogScan scan = scanFrom(range, offset, 0);
-                    List<LogEntry> entries = scan.take(OFFSETS_MAX);
-                    Set<String> resolved = resolved(entries);
-                    entries.stream()
-                            .filter(each -> !resolved.contains(each.offsetId()))
-                            .forEach(left::add);
-                    offset = scan.nextOffset();
-                } else {
-                    subject = Long.toString(entry.offset());
-                    if (resender.resolve(entry, only, MessageAdmin.Edit.NONE, true)) {
-                        return true;
-                    }
-                }
+        Deque<LogEntry> left = new ArrayDeque<>();
+        long[] next = {0};
+        return () -> {
+            while (left.isEmpty() && next[0] < range.end()) {
+                LogScan scan = scanFrom(range, next[0], 0);
+                List<LogEntry> entries = scan.take(OFFSETS_MAX);
+                Set<String> resolved = resolved(entries);
+                entries.stream()
+                        .filter(each -> !resolved.contains(each.offsetId()))
+                        .forEach(left::add);
+                next[0] = scan.nextOffset();
             }
-            return false;
-        }
-    }
-
-    private final class Named extends Steps {
-        private final String group;
-        private final @Nullable String only;
-        private final Iterator<String> ids;
-
-        Named(String group, @Nullable String only, Iterator<String> ids) {
-            this.group = group;
-            this.only = only;
-            this.ids = ids;
-        }
-
-        @Override
-        public boolean step() {
-            if (!ids.hasNext()) {
-                return false;
-            }
-            subject = ids.next();
-            return resender.resolve(context.search().get(topic(group), subject), only, MessageAdmin.Edit.NONE, false);
-        }
+            return left.isEmpty() ? -1 : left.remove().offset();
+        };
     }
 
     @Override

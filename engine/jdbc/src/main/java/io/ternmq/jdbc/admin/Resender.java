@@ -7,6 +7,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.admin.common.Redrives;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -15,15 +16,13 @@ import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.MessageIds;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Resends stored messages, without the properties that earlier deliveries added. Thread-safe. */
 final class Resender {
@@ -60,35 +59,31 @@ final class Resender {
     /**
      * Sends a dead letter under its id, and marks it as resolved in the same transaction.
      *
-     * @param group the only group that receives it; null for all
-     * @param onlyOnce whether to skip a dead letter that is resolved already
-     * @return false if it was skipped
+     *
+     * @return false if it was skipped because it is marked already
      */
-    boolean resolve(LogEntry dead, @Nullable String group, MessageAdmin.Edit edit, boolean onlyOnce) {
-        String topic = edit.topic() == null ? dead.property(PropertyNames.RETRY_TOPIC) : edit.topic();
-        if (topic == null) {
-            throw AdminException.invalid("its original topic is unknown");
-        }
-        if (context.catalog().find(topic).isEmpty()) {
-            throw Rejections.notFound("topic", "topic '" + topic + "' does not exist");
-        }
+    boolean resolve(LogEntry dead, Redrives.Resend resend) {
+        MessageAdmin.Edit edit = resend.edit();
+        String topic = resend.topic(
+                ResentProperties.originTopic(dead::property),
+                name -> context.catalog().find(name).isPresent());
         Map<String, String> properties = properties(dead, edit);
         properties.put(PropertyNames.REDRIVEN_FROM, dead.offsetId());
-        if (group != null) {
-            properties.put(PropertyNames.RETRY_GROUP, group);
+        if (resend.isRetry()) {
+            properties.put(PropertyNames.RETRY_GROUP, resend.group());
         }
         int part = partition(topic, properties).id();
         NewMessage copy = MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
         Dialect dialect = context.parts().dialect();
         String mark = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
         boolean isSent = context.sql().call(connection -> {
-            if (group != null) {
+            if (resend.isRetry()) {
                 ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             }
             return SqlTransaction.run(connection, open -> {
                 boolean sends = dialect.insertIfAbsent(
                                 open, mark, RESOLVED_GROUP, dead.range().id(), dead.offset())
-                        || !onlyOnce;
+                        || !resend.skipsMarked();
                 if (sends) {
                     context.parts().waiting().join(open, part, copy);
                 }
@@ -105,20 +100,14 @@ final class Resender {
     }
 
     private static Map<String, String> properties(LogEntry stored, MessageAdmin.Edit edit) {
-        Predicate<String> isReserved = name -> ReservedProperties.contains(name) && !HEADERS.contains(name);
-        Map<String, String> properties = new LinkedHashMap<>(stored.row().all());
-        properties.keySet().removeIf(isReserved);
-        properties.remove(PropertyNames.FAILURE);
-        properties.remove(PropertyNames.FAILURE_MS);
         Objects.requireNonNullElse(edit.properties(), Map.<String, String>of()).forEach((name, value) -> {
-            if (value.isEmpty()) {
-                properties.remove(name);
-            } else if (isReserved.test(name)) {
+            if (!value.isEmpty() && ReservedProperties.contains(name) && !HEADERS.contains(name)) {
                 throw AdminException.invalid("property: '" + name + "' (expected: a name that the queue does not use)");
-            } else {
-                properties.put(name, value);
             }
         });
+        Map<String, String> properties =
+                ResentProperties.edited(ResentProperties.kept(stored.row().all()), edit.properties());
+        properties.remove(PropertyNames.UNIQUE_KEY); // the row of the copy gets its own
         return properties;
     }
 

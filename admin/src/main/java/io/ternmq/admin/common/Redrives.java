@@ -1,0 +1,207 @@
+package io.ternmq.admin.common;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.MessageAdmin.Edit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for retrying and redriving dead letters, singly, in batches and as jobs. Subclasses access the storage.
+ *
+ * <p>A dead letter that is named by its id is always sent. Batches and jobs over all dead letters skip those that are
+ * marked as redriven, so that concurrent runs send each once.
+ */
+public abstract class Redrives implements DeadLetterAdmin {
+    /** A batch stops after this long, well within the time that a command waits for its response. */
+    private static final long BATCH_MS_MAX = 1_000;
+
+    private final Jobs jobs;
+    private final LongSupplier clockMs;
+
+    /**
+     * How to send the dead letters of a group.
+     *
+     * @param isRetry whether only that group receives them
+     * @param skipsMarked whether those that are marked as redriven are left alone
+     */
+    public record Resend(String group, boolean isRetry, Edit edit, boolean skipsMarked) {
+        public Resend {
+            if (isRetry && edit.topic() != null) {
+                throw AdminException.invalid(
+                        "topic: " + edit.topic() + " (expected: none in a retry; a redrive can change the topic)");
+            }
+        }
+
+        /**
+         * Returns the topic under which a dead letter is delivered.
+         *
+         * @throws AdminException if there is none
+         */
+        public String topic(@Nullable String originTopic, Predicate<String> exists) {
+            String topic = edit.topic() == null ? originTopic : edit.topic();
+            if (topic == null) {
+                throw AdminException.invalid("its original topic is unknown");
+            }
+            if (!exists.test(topic)) {
+                throw new AdminException(
+                        AdminException.Kind.NOT_FOUND, "unknown-topic", "topic '" + topic + "' does not exist");
+            }
+            return topic;
+        }
+    }
+
+    /** The result of {@link #resend}. */
+    public enum ResendResult {
+        SENT,
+        MARKED,
+        MISSING
+    }
+
+    protected Redrives(Jobs jobs, LongSupplier clockMs) {
+        this.jobs = jobs;
+        this.clockMs = clockMs;
+    }
+
+    /** Throws unless the group has a dead-letter topic and the caller may send from it. */
+    protected abstract void requireResendable(String group);
+
+    protected abstract Summary summary(String group);
+
+    /**
+     * Returns a source of the offsets that are not marked as redriven, in ascending order and followed by -1. It covers only
+     * the dead letters that exist now, because later ones may be resent ones that failed again.
+     */
+    protected abstract LongSupplier unmarkedOffsets(String group);
+
+    /**
+     * Stores a copy of a dead letter and, atomically, its mark.
+     *
+     * @throws AdminException if this dead letter cannot be sent; other exceptions concern all dead letters
+     */
+    protected abstract ResendResult resend(Resend resend, long offset);
+
+    @Override
+    public final DeadLetter retry(String group, String id, Edit edit) {
+        return resendNamed(new Resend(group, true, edit, false), id);
+    }
+
+    @Override
+    public final DeadLetter redrive(String group, String id, Edit edit) {
+        return resendNamed(new Resend(group, false, edit, false), id);
+    }
+
+    private DeadLetter resendNamed(Resend resend, String id) {
+        DeadLetter before = get(resend.group(), id);
+        resendOrThrow(resend, before.message().offset());
+        return before;
+    }
+
+    private void resendOrThrow(Resend resend, long offset) {
+        ResendResult result = resend(resend, offset);
+        if (result != ResendResult.SENT) {
+            String problem = result == ResendResult.MARKED ? "it was redriven before" : "it no longer exists";
+            throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", problem);
+        }
+    }
+
+    @Override
+    public final List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
+        return resendBatch(new Resend(group, true, Edit.NONE, true), batch);
+    }
+
+    @Override
+    public final List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
+        return resendBatch(new Resend(group, false, Edit.NONE, true), batch);
+    }
+
+    private List<JobAdmin.StepOutcome> resendBatch(Resend resend, Batch batch) {
+        requireResendable(resend.group());
+        List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
+        long deadlineMs = clockMs.getAsLong() + BATCH_MS_MAX;
+        for (long offset : batch.offsets()) {
+            String problem = null;
+            try {
+                resendOrThrow(resend, offset);
+            } catch (AdminException rejection) {
+                problem = rejection.detail();
+            } catch (RuntimeException failure) {
+                if (outcomes.isEmpty()) {
+                    throw failure;
+                }
+                break; // the outcomes so far must reach the caller, whose next batch starts at this offset
+            }
+            outcomes.add(new JobAdmin.StepOutcome(Long.toString(offset), problem, null));
+            if (clockMs.getAsLong() >= deadlineMs) {
+                break;
+            }
+        }
+        return outcomes;
+    }
+
+    @Override
+    public final JobAdmin.Job startRetry(String group, Redrive options) {
+        return start(group, true, options);
+    }
+
+    @Override
+    public final JobAdmin.Job startRedrive(String group, Redrive options) {
+        return start(group, false, options);
+    }
+
+    private JobAdmin.Job start(String group, boolean isRetry, Redrive options) {
+        requireResendable(group);
+        List<String> ids = options.ids();
+        return jobs.start(
+                (isRetry ? "retry" : "redrive") + " dead letters of " + group,
+                ids == null ? summary(group).left() : ids.size(),
+                options.perSecond(),
+                options.jobId(),
+                new Steps(new Resend(group, isRetry, Edit.NONE, ids == null), ids));
+    }
+
+    private final class Steps implements Jobs.Work {
+        private final Resend resend;
+        private final Iterator<String> ids;
+        private final LongSupplier offsets;
+        private String subject = "";
+
+        /** @param ids null for all that are not marked */
+        Steps(Resend resend, @Nullable List<String> ids) {
+            this.resend = resend;
+            this.ids = ids == null ? Collections.emptyIterator() : ids.iterator();
+            this.offsets = ids == null ? unmarkedOffsets(resend.group()) : () -> -1;
+        }
+
+        @Override
+        public boolean step() {
+            if (ids.hasNext()) {
+                subject = ids.next();
+                resendNamed(resend, subject);
+                return true;
+            }
+            for (long offset = offsets.getAsLong(); offset >= 0; offset = offsets.getAsLong()) {
+                subject = Long.toString(offset);
+                if (resend(resend, offset) == ResendResult.SENT) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public String subject() {
+            return subject;
+        }
+
+        /** Each step stores its own mark, so nothing is left to save. */
+        @Override
+        public void end() {}
+    }
+}

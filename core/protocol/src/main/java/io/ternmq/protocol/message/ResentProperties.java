@@ -1,0 +1,67 @@
+package io.ternmq.protocol.message;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which properties a stored message keeps when it is resent, retried or redriven. */
+public final class ResentProperties {
+    private static final Set<String> REMOVED = Set.of(
+            // added by failed deliveries
+            PropertyNames.RETRY_TOPIC,
+            PropertyNames.RETRY_GROUP,
+            PropertyNames.ORIGIN_MESSAGE_ID,
+            PropertyNames.DEAD_LETTER_ORIGIN_TOPIC,
+            PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID,
+            PropertyNames.DEAD_LETTER_RETRIES,
+            PropertyNames.RECONSUME_TIME,
+            PropertyNames.MAX_RECONSUME_TIMES,
+            PropertyNames.FIRST_POP_TIME,
+            PropertyNames.POP_CHECK,
+            PropertyNames.FAILURE,
+            PropertyNames.FAILURE_MS,
+            // would defer the new delivery
+            PropertyNames.DELAY_LEVEL,
+            PropertyNames.REAL_TOPIC,
+            PropertyNames.REAL_QUEUE_ID,
+            PropertyNames.TIMER_DELIVER_MS,
+            PropertyNames.TIMER_DELAY_SECONDS,
+            PropertyNames.TIMER_DELAY_MS,
+            PropertyNames.TIMER_OUT_MS,
+            PropertyNames.TRANSACTION_PREPARED,
+            // would make the copy a request, which a consumer drops because its caller no longer waits
+            PropertyNames.CORRELATION_ID,
+            PropertyNames.REPLY_TO_CLIENT,
+            PropertyNames.TTL);
+
+    private ResentProperties() {}
+
+    /** Returns a mutable copy of the properties that are kept. */
+    public static Map<String, String> kept(Map<String, String> stored) {
+        Map<String, String> kept = new LinkedHashMap<>(stored);
+        kept.keySet().removeAll(REMOVED);
+        return kept;
+    }
+
+    /**
+     * Returns a mutable copy with changes.
+     *
+     * @param changes an empty value removes a property; null for none
+     */
+    public static Map<String, String> edited(Map<String, String> properties, @Nullable Map<String, String> changes) {
+        Map<String, String> edited = new LinkedHashMap<>(properties);
+        if (changes != null) {
+            edited.putAll(changes);
+            edited.entrySet().removeIf(each -> "".equals(changes.get(each.getKey())));
+        }
+        return edited;
+    }
+
+    /** Returns the topic that a dead letter was first sent to, or null if it is unknown. */
+    public static @Nullable String originTopic(Function<String, @Nullable String> property) {
+        String origin = property.apply(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+        return origin == null ? property.apply(PropertyNames.RETRY_TOPIC) : origin;
+    }
+}
