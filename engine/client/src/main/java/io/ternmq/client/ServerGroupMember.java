@@ -94,18 +94,8 @@ final class ServerGroupMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return popClient.deadLetter(lease, "");
-    }
-
-    @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return popClient.deadLetter(lease, reason);
-    }
-
-    @Override
-    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
-        return popClient.sendBack(message, delay, attemptsMax, "");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Reports synchronous failures of asynchronous calls through their futures. */
@@ -22,5 +23,14 @@ final class AsyncCalls {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Starts a request that responds through a callback. */
+    static <T> CompletableFuture<T> call(Consumer<CommandFuture<T>> request) {
+        return of(() -> {
+            CommandFuture<T> result = new CommandFuture<>();
+            request.accept(result);
+            return result;
+        });
     }
 }

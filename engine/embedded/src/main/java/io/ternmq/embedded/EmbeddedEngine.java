@@ -6,7 +6,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
-import io.ternmq.RequestFailedException;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.ServerAdmin;
@@ -29,9 +28,9 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.message.EpochMillis;
+import io.ternmq.runtime.message.Futures;
 import io.ternmq.runtime.read.LatestStart;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
@@ -76,7 +75,8 @@ final class EmbeddedEngine implements Engine {
     private final EmbeddedTopics embeddedTopics;
     private final EmbeddedClient embeddedClient;
     private final ConsumeService consumeService;
-    private final BooleanSupplier isDiskFull;
+    private final Offsets offsets;
+    private final EmbeddedStatus status;
     private final Sends sends;
     private final RecallService recallService;
     private final EmbeddedNode node;
@@ -104,17 +104,15 @@ final class EmbeddedEngine implements Engine {
         this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
         this.members = new EmbeddedGroupMembers(broker.membership().pollers());
         this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings);
-        this.isDiskFull = isDiskFull;
+        this.offsets = consumeService.offsets();
+        this.status = new EmbeddedStatus(access, embeddedClient, node, isDiskFull);
         this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
         this.reads = new Reads(access, consumeService, embeddedClient, decoder);
         this.requests = new Requests(time);
         this.transactions = new EmbeddedTransactions(access, sends, readers, decoder, options);
         access.shard().start();
-        access.submitEventually(access.shard()
-                .leases()
-                .releaseHeld(
-                        // Leases from a previous run are released, because their consumers ended with that process.
-                        new CommandFuture<>()));
+        // Leases from a previous run are released, because their consumers ended with that process.
+        access.submitEventually(access.shard().leases().releaseHeld(new CommandFuture<>()));
         time.attach(this::processDue);
         node.startSchedules();
     }
@@ -183,34 +181,20 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
-    public void sendOneWay(Partition partition, OutgoingMessage message) {
-        CompletableFuture<SendReceipt> unused = send(partition, message);
-    }
-
-    @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         return AsyncCalls.of(() -> transactions.prepare(partition, message));
     }
 
     @Override
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
-        return AsyncCalls.of(() -> sendRequest(partition, message, timeout));
-    }
-
-    private CompletableFuture<StoredMessage> sendRequest(
-            Partition partition, OutgoingMessage message, Duration timeout) {
         if (message.message().isDelayed()) {
-            throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
+            return CompletableFuture.failedFuture(
+                    new InvalidRequestException("message: delayed (expected: a request is sent at once)"));
         }
-        CompletableFuture<StoredMessage> response = requests.waitFor(message.id(), timeout);
-        Map<String, String> paired = Map.of(PropertyNames.CORRELATION_ID, message.id());
-        CompletableFuture<Boolean> unused = sends.send(partition, message, paired, "", done -> true)
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        requests.fail(message.id(), failure);
-                    }
-                });
-        return response;
+        return requests.request(
+                message,
+                timeout,
+                properties -> AsyncCalls.of(() -> sends.send(partition, message, properties, "", stored -> true)));
     }
 
     @Override
@@ -228,7 +212,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
-        requests.fail(request.id(), new RequestFailedException(reason));
+        requests.fail(request, reason);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -268,8 +252,8 @@ final class EmbeddedEngine implements Engine {
         List<CompletableFuture<?>> creations = new ArrayList<>();
         creations.add(embeddedTopics.getOrCreateGroup(terms.group()));
         terms.topics().keySet().forEach(topic -> creations.add(embeddedTopics.getOrCreate(topic)));
-        return CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(creationThread -> LatestStart.skipExisting(this, terms, Duration.ZERO))
+        return Futures.all(creations)
+                .thenCompose(created -> LatestStart.skipExisting(this, terms, Duration.ZERO))
                 .thenApply(begun -> {
                     members.add(terms.group(), member, events);
                     return member;
@@ -284,63 +268,44 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return AsyncCalls.of(() -> {
-            Offsets.Range range = consumeService.offsets().range(embeddedClient, partition.topic(), partition.id());
+            Offsets.Range range = offsets.range(embeddedClient, partition.topic(), partition.id());
             return CompletableFuture.completedFuture(new OffsetRange(range.begin(), range.end()));
         });
     }
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant at) {
-        return AsyncCalls.of(() -> {
-            CommandFuture<Long> offset = new CommandFuture<>();
-            consumeService
-                    .offsets()
-                    .ofTime(embeddedClient, partition.topic(), partition.id(), EpochMillis.ms(at), offset);
-            return offset;
-        });
+        long timeMs = EpochMillis.ms(at);
+        return AsyncCalls.call(
+                result -> offsets.ofTime(embeddedClient, partition.topic(), partition.id(), timeMs, result));
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return AsyncCalls.of(() -> {
-                    CommandFuture<Long> offset = new CommandFuture<>();
-                    consumeService
-                            .offsets()
-                            .committed(embeddedClient, group, partition.topic(), partition.id(), offset);
-                    return offset;
-                })
+        return AsyncCalls.<Long>call(
+                        result -> offsets.committed(embeddedClient, group, partition.topic(), partition.id(), result))
                 .thenApply(offset -> offset == Offsets.NONE ? OptionalLong.empty() : OptionalLong.of(offset));
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> next) {
         List<CompletableFuture<?>> all = new ArrayList<>();
         all.add(embeddedTopics.getOrCreateGroup(group));
-        offsets.forEach((partition, offset) -> all.add(AsyncCalls.of(() -> {
-            CommandFuture<CommittedOffset> commit = new CommandFuture<>();
-            consumeService
-                    .offsets()
-                    .commit(
-                            embeddedClient,
-                            new CommittedOffset(group, partition.topic(), partition.id(), offset),
-                            commit);
-            return commit;
-        })));
-        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+        next.forEach((partition, offset) -> {
+            var committed = new CommittedOffset(group, partition.topic(), partition.id(), offset);
+            all.add(AsyncCalls.<CommittedOffset>call(result -> offsets.commit(embeddedClient, committed, result)));
+        });
+        return Futures.all(all);
     }
 
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
-        return AsyncCalls.of(() -> status().lag(group, topic));
+        return AsyncCalls.of(() -> status.lag(group, topic));
     }
 
     @Override
     public ServerAdmin serverAdmin() {
-        return EmbeddedServerAdmin.of(node);
-    }
-
-    private EmbeddedStatus status() {
-        return new EmbeddedStatus(access, embeddedClient, node, isDiskFull);
+        return new EmbeddedServerAdmin(node);
     }
 
     EmbeddedNode node() {
@@ -349,7 +314,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Health> health() {
-        return CompletableFuture.completedFuture(status().health());
+        return CompletableFuture.completedFuture(status.health());
     }
 
     /**

@@ -30,7 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** A consumer group member in this process. Thread-safe. */
 final class EmbeddedMember implements GroupMember {
@@ -123,7 +122,7 @@ final class EmbeddedMember implements GroupMember {
         private long popTimeMs;
 
         PendingReceive(Duration invisible) {
-            super(new CompletableFuture<>());
+
             this.invisible = invisible;
         }
 
@@ -194,17 +193,12 @@ final class EmbeddedMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return finish(lease, Settlement.DEAD_LETTERED);
-    }
-
-    @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return finish(lease, new Settlement.DeadLettered(reason));
     }
 
     @Override
-    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
+    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
         return CompletableFuture.failedFuture(new UnsupportedException(
                 "partition assignment in an embedded queue (expected: leased messages, which need no "
                         + "allocation)"));
@@ -224,21 +218,16 @@ final class EmbeddedMember implements GroupMember {
     }
 
     private CompletableFuture<ChangedLease> settle(LeasedMessage lease, Settlement settlement) {
-        CompletableFuture<ChangedLease> pending = AsyncCalls.of(() -> {
-            CommandFuture<ChangedLease> future = new CommandFuture<>();
-            dependencies
-                    .receiving()
-                    .settlements()
-                    .settle(dependencies.application(), handle(lease), settlement, future);
-            return future;
-        });
+        CompletableFuture<ChangedLease> pending = AsyncCalls.call(result -> dependencies
+                .receiving()
+                .settlements()
+                .settle(dependencies.application(), handle(lease), settlement, result));
         return pending.thenApply(changed -> {
             if (changed.status() != LeaseStatus.DONE) {
-                throw new CompletionException(
-                        new LeaseLostException("message " + lease.message().id()
-                                + (changed.status() == LeaseStatus.TOO_LATE
-                                        ? ": its lease has expired, and it was redelivered"
-                                        : ": it is already acknowledged, or was never delivered")));
+                throw new LeaseLostException("message " + lease.message().id()
+                        + (changed.status() == LeaseStatus.TOO_LATE
+                                ? ": its lease has expired, and it was redelivered"
+                                : ": it is already acknowledged, or was never delivered"));
             }
             return changed;
         });

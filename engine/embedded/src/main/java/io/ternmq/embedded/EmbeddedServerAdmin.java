@@ -1,6 +1,5 @@
 package io.ternmq.embedded;
 
-import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertAdmin;
@@ -8,11 +7,11 @@ import io.ternmq.admin.Capability;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.SingleShardAdmin;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.runtime.message.Awaiting;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the application's admin calls on the node's admin threads. On the application's own thread, an interrupt during
  * a read would close a file of the log.
  */
-final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
+final class EmbeddedServerAdmin extends SingleShardAdmin {
 
     private static final AdminCaller APPLICATION = new AdminCaller(Principal.OWNER, EmbeddedClient.HOST, "application");
 
@@ -30,12 +29,9 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     private final EmbeddedNode node;
 
-    private EmbeddedServerAdmin(EmbeddedNode node) {
+    EmbeddedServerAdmin(EmbeddedNode node) {
+        super(EmbeddedTopics.BROKER);
         this.node = node;
-    }
-
-    static ServerAdmin of(EmbeddedNode node) {
-        return new EmbeddedServerAdmin(node);
     }
 
     @Override
@@ -51,23 +47,5 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
     public Set<Capability> capabilities() {
         return EnumSet.complementOf(EnumSet.of(
                 Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER));
-    }
-
-    @Override
-    public List<String> shards() {
-        return List.of(EmbeddedTopics.BROKER);
-    }
-
-    @Override
-    public AdminAreas shard(String broker) {
-        if (!broker.equals(EmbeddedTopics.BROKER)) {
-            throw AdminException.invalid("broker: " + broker + " (expected: " + EmbeddedTopics.BROKER + ")");
-        }
-        return this;
-    }
-
-    @Override
-    public List<String> missingShards() {
-        return List.of();
     }
 }

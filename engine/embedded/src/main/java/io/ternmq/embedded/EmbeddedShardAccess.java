@@ -46,7 +46,13 @@ final class EmbeddedShardAccess implements AutoCloseable {
 
     <T> CompletableFuture<T> request(Function<Outcome<T>, Command> command) {
         CommandFuture<T> result = new CommandFuture<>();
-        submit(command.apply(result), result);
+        if (!submit(command.apply(result))) {
+            result.completeExceptionally(
+                    closed
+                            ? new ClosedException("the queue is closed")
+                            : new BusyException(
+                                    "the shard is overloaded (expected: capacity in its mailbox, and future callbacks that keep up)"));
+        }
         return result;
     }
 
@@ -63,18 +69,6 @@ final class EmbeddedShardAccess implements AutoCloseable {
     void submitEventually(Command command) {
         if (!shard.submit(command) && !closed) {
             time.schedule(RETRY_DELAY, () -> submitEventually(command));
-        }
-    }
-
-    /** @param failing a future that is completed exceptionally if the command cannot be submitted */
-    void submit(Command command, CompletableFuture<?> failing) {
-        if (!submit(command)) {
-            failing.completeExceptionally(
-                    closed
-                            ? new ClosedException("the queue is closed")
-                            : new BusyException(
-                                    "the shard is overloaded (expected: capacity in its mailbox, and future callbacks that "
-                                            + "keep up)"));
         }
     }
 

@@ -16,22 +16,13 @@ public interface EmbeddedTime extends NanoClock {
     @Override
     long nanoTime();
 
-    /**
-     * Schedules a task.
-     *
-     * @param delay zero or more
-     * @param task must not block
-     * @return a handle to cancel the task
-     */
+    /** See {@link io.ternmq.engine.Engine#schedule}. */
     Scheduled schedule(Duration delay, Runnable task);
 
     /**
      * Bounds a long poll in real time, so that it ends even if this clock stands still.
      *
-     * @param waiting the long poll's future
      * @param none the result to complete it with if no messages arrive
-     * @param wait how long the caller wants to wait
-     * @param <T> the result type
      */
     default <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {}
 
@@ -39,8 +30,6 @@ public interface EmbeddedTime extends NanoClock {
      * Returns the duration to request for something that a group member renews periodically, such as a lease; see
      * {@link io.ternmq.engine.Engine#renewable}.
      *
-     * @param usual the duration for a real clock
-     * @return at least that duration
      */
     default Duration renewable(Duration usual) {
         return usual;

@@ -9,7 +9,10 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.DaemonThreads;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
@@ -34,11 +37,8 @@ final class EmbeddedTransactions implements AutoCloseable {
     private final ReaderThreads readers;
     private final EmbeddedMessageDecoder stored;
     private final OpenOptions options;
-    private final ExecutorService checks = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "ternmq-transactions");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService checks =
+            Executors.newSingleThreadExecutor(DaemonThreads.named("ternmq-transactions"));
 
     EmbeddedTransactions(
             EmbeddedShardAccess access,
@@ -59,33 +59,15 @@ final class EmbeddedTransactions implements AutoCloseable {
     CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         return sends.send(partition, message, Map.of(PropertyNames.TRANSACTION_PREPARED, "true"), group, half -> {
-            return new Half(Sends.receipt(partition, message, half, 0), half.position(0), half.offset(0), group);
+            return new Half(this, Sends.receipt(partition, message, half, 0), half.position(0), half.offset(0), group);
         });
     }
 
-    /** A half message that this process prepared. */
-    private final class Half implements HalfMessageHandle {
-
-        private final SendReceipt receipt;
-        private final long id;
-        private final long offset;
-        private final String group;
-
-        Half(SendReceipt receipt, long id, long offset, String group) {
-            this.receipt = receipt;
-            this.id = id;
-            this.offset = offset;
-            this.group = group;
-        }
-
-        @Override
-        public SendReceipt receipt() {
-            return receipt;
-        }
-
+    private record Half(EmbeddedTransactions owner, SendReceipt receipt, long id, long offset, String group)
+            implements HalfMessageHandle {
         @Override
         public CompletableFuture<Void> end(Decision decision) {
-            return endTransaction(id, offset, group, verdict(decision));
+            return owner.endTransaction(id, offset, group, verdict(decision));
         }
     }
 
@@ -101,9 +83,9 @@ final class EmbeddedTransactions implements AutoCloseable {
     }
 
     /** Called on the shard thread; hands the transaction check to a reader thread. */
-    private void requestCheck(io.ternmq.shard.record.HalfMessage half) {
-        CompletableFuture<StoredMessage> question = new CompletableFuture<>();
-        CompletableFuture<Void> unused = question.thenAccept(message -> scheduleCheck(half, message))
+    private void requestCheck(HalfMessage half) {
+        CompletableFuture<StoredMessage> copied = new CompletableFuture<>();
+        CompletableFuture<Void> unused = copied.thenAccept(message -> scheduleCheck(half, message))
                 .exceptionally(failure -> {
                     LOG.warn(
                             "Failed to check the pending transactional message at position {}",
@@ -111,10 +93,10 @@ final class EmbeddedTransactions implements AutoCloseable {
                             failure);
                     return null;
                 });
-        readers.read(question, scratch -> read(half, scratch));
+        readers.read(copied, scratch -> read(half, scratch));
     }
 
-    private StoredMessage read(io.ternmq.shard.record.HalfMessage half, ReadScratch scratch) {
+    private StoredMessage read(HalfMessage half, ReadScratch scratch) {
         HalfMessageCopier.CheckRequest checkRequest =
                 new HalfMessageCopier(access.shard().reader(), scratch).checkRequest(half);
         if (checkRequest == null) {
@@ -123,7 +105,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         return stored.of(checkRequest.message(), 1);
     }
 
-    private void scheduleCheck(io.ternmq.shard.record.HalfMessage half, StoredMessage message) {
+    private void scheduleCheck(HalfMessage half, StoredMessage message) {
         try {
             checks.execute(() -> check(half, message));
         } catch (RejectedExecutionException closed) {
@@ -131,7 +113,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         }
     }
 
-    private void check(io.ternmq.shard.record.HalfMessage half, StoredMessage message) {
+    private void check(HalfMessage half, StoredMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         if (!group.equals(half.producerGroup())) {
             return; // belongs to another application that used this directory earlier

@@ -17,12 +17,8 @@ import java.util.concurrent.CompletableFuture;
  */
 abstract class FutureResponseBuilder<S, T, M, F> implements ResponseCollector<S, T> {
 
-    private final CompletableFuture<F> result;
+    private final CompletableFuture<F> result = new CompletableFuture<>();
     private List<M> messages = new ArrayList<>();
-
-    FutureResponseBuilder(CompletableFuture<F> result) {
-        this.result = result;
-    }
 
     final CompletableFuture<F> result() {
         return result;

@@ -35,9 +35,8 @@ final class ReaderThreads implements Readers {
 
     ReaderThreads() {
         AtomicInteger number = new AtomicInteger();
-        threads = Executors.newFixedThreadPool(THREADS, task -> {
-            return new EngineThread(task, "ternmq-reader-" + number.incrementAndGet());
-        });
+        threads = Executors.newFixedThreadPool(
+                THREADS, task -> new EngineThread(task, "ternmq-reader-" + number.incrementAndGet()));
     }
 
     @Override

@@ -35,13 +35,10 @@ final class Reads {
     }
 
     CompletableFuture<ReadResponse> read(ReadRequest request) {
-        CompletableFuture<ReadResponse> response = new CompletableFuture<>();
-        access.limit(response, new ReadResponse(List.of(), request.offset()), request.waitAtMost());
-        TopicSubscription subscription =
-                Filters.subscription(request.partition().topic(), request.filter());
-        long untilMs = access.shard().timeMs() + request.waitAtMost().toMillis();
-        new PendingRead(request, subscription, untilMs, response).from(request.offset());
-        return response;
+        PendingRead read = new PendingRead(request);
+        access.limit(read.result(), new ReadResponse(List.of(), request.offset()), request.waitAtMost());
+        read.from(request.offset());
+        return read.result();
     }
 
     private final class PendingRead
@@ -51,15 +48,10 @@ final class Reads {
         private final TopicSubscription subscription;
         private final long untilMs;
 
-        PendingRead(
-                ReadRequest request,
-                TopicSubscription subscription,
-                long untilMs,
-                CompletableFuture<ReadResponse> response) {
-            super(response);
+        PendingRead(ReadRequest request) {
             this.request = request;
-            this.subscription = subscription;
-            this.untilMs = untilMs;
+            this.subscription = Filters.subscription(request.partition().topic(), request.filter());
+            this.untilMs = access.shard().timeMs() + request.waitAtMost().toMillis();
         }
 
         void from(long offset) {

@@ -1,11 +1,8 @@
 package io.ternmq.embedded;
 
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.runtime.EngineTimer;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -13,13 +10,7 @@ import org.agrona.concurrent.SystemNanoClock;
 /** The system clock, with one timer thread. */
 final class RealTime implements EmbeddedTime {
 
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, task -> new EngineThread(task, "ternmq-timer"));
-
-    RealTime() {
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    }
+    private final EngineTimer timer = new EngineTimer(task -> new EngineThread(task, "ternmq-timer"));
 
     @Override
     public EpochClock clock() {
@@ -33,12 +24,7 @@ final class RealTime implements EmbeddedTime {
 
     @Override
     public Scheduled schedule(Duration delay, Runnable task) {
-        try {
-            Future<?> scheduled = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-            return () -> scheduled.cancel(false);
-        } catch (RejectedExecutionException closed) {
-            return () -> {};
-        }
+        return timer.schedule(delay, task);
     }
 
     @Override
@@ -48,6 +34,6 @@ final class RealTime implements EmbeddedTime {
 
     @Override
     public void close() {
-        timer.shutdown();
+        timer.close();
     }
 }

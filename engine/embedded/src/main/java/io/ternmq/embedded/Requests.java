@@ -1,16 +1,17 @@
 package io.ternmq.embedded;
 
-import io.ternmq.BusyException;
-import io.ternmq.ClosedException;
-import io.ternmq.OutcomeUnknownException;
-import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.RequestFailedException;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.PendingRequests;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,48 +19,43 @@ import org.slf4j.LoggerFactory;
 final class Requests implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
-    private static final int WAITING_MAX = 100_000;
-
-    private final EmbeddedTime time;
-    private final ConcurrentHashMap<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
+    private final PendingRequests waiting;
+    private final AtomicLong number = new AtomicLong();
 
     Requests(EmbeddedTime time) {
-        this.time = time;
+        this.waiting = new PendingRequests(time::schedule);
     }
 
-    CompletableFuture<StoredMessage> waitFor(String correlationId, Duration timeout) {
-        CompletableFuture<StoredMessage> response = new CompletableFuture<>();
-        if (waiting.size() >= WAITING_MAX) {
-            response.completeExceptionally(
-                    new BusyException("requests: " + WAITING_MAX + " are waiting for a response (expected: fewer)"));
-            return response;
-        }
-        waiting.put(correlationId, response);
-        Scheduled end = time.schedule(
-                timeout,
-                () -> response.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
-        return response.whenComplete((message, failure) -> {
-            end.cancel();
-            waiting.remove(correlationId);
-        });
+    /** @param send sends the message with these system properties */
+    CompletableFuture<StoredMessage> request(
+            OutgoingMessage message, Duration timeout, Function<Map<String, String>, CompletableFuture<Boolean>> send) {
+        // an id that the application has chosen may be in use by another request
+        String correlation = message.id() + (message.message().id().isPresent() ? "#" + number.incrementAndGet() : "");
+        return waiting.request(
+                correlation, timeout, () -> send.apply(Map.of(PropertyNames.CORRELATION_ID, correlation)));
     }
 
-    void fail(String correlationId, Throwable failure) {
-        CompletableFuture<StoredMessage> response = waiting.get(correlationId);
+    private static String correlation(StoredMessage request) {
+        return (String) request.origin();
+    }
+
+    void fail(StoredMessage request, String reason) {
+        CompletableFuture<StoredMessage> response = waiting.find(correlation(request));
         if (response != null) {
-            response.completeExceptionally(failure);
+            response.completeExceptionally(new RequestFailedException(reason));
         }
     }
 
     RequestState state(StoredMessage message) {
-        if (!message.origin().equals(message.id())) { // a request's correlation id is its message id
+        String correlation = correlation(message);
+        if (!correlation.equals(message.id()) && !correlation.startsWith(message.id() + '#')) {
             return RequestState.NOT_A_REQUEST;
         }
-        return waiting.containsKey(message.id()) ? RequestState.PENDING : RequestState.EXPIRED;
+        return waiting.find(correlation) == null ? RequestState.EXPIRED : RequestState.PENDING;
     }
 
     void respond(StoredMessage request, byte[] body, Instant now) {
-        CompletableFuture<StoredMessage> response = waiting.get(request.id());
+        CompletableFuture<StoredMessage> response = waiting.find(correlation(request));
         if (response == null) {
             LOG.info("Dropped the response to request {}: its timeout has passed", request.id());
             return;
@@ -79,7 +75,6 @@ final class Requests implements AutoCloseable {
 
     @Override
     public void close() {
-        waiting.values()
-                .forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
+        waiting.close();
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
+import io.ternmq.runtime.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -36,9 +37,7 @@ record Database(
         // Open on another thread. On this thread, a transaction-aware DataSource would return the connection of the
         // application's transaction, which the engine must not commit.
         FutureTask<Database> opening = new FutureTask<>(() -> prepare(address, settings));
-        Thread thread = new Thread(opening, "ternmq-startup");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("ternmq-startup", opening);
         try {
             return opening.get();
         } catch (ExecutionException e) {

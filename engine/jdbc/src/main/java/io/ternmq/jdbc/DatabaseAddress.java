@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
+import io.ternmq.runtime.DaemonThreads;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.sql.Connection;
@@ -185,9 +186,7 @@ sealed interface DatabaseAddress {
                     return second.getMetaData() != null && second != held;
                 }
             });
-            Thread thread = new Thread(borrowing, "ternmq-pool-check");
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("ternmq-pool-check", borrowing);
             try {
                 if (!borrowing.get(BORROW_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                     throw tooSmall("it returns the same connection each time");

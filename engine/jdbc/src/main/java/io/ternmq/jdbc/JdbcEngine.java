@@ -47,11 +47,13 @@ import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
+import io.ternmq.runtime.DaemonThreads;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.EngineTimer;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
+import io.ternmq.runtime.message.Futures;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,13 +62,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The engine that keeps a queue in a relational database. Thread-safe. */
@@ -79,7 +79,8 @@ final class JdbcEngine implements Engine {
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final DatabaseClock databaseClock;
-    private final EngineTimer timer;
+    private final BackgroundFailures failures;
+    private final EngineTimer timer = new EngineTimer(DaemonThreads.named("ternmq-timer"));
     private final @Nullable PooledConnections pool;
     private final CallbackThread callbacks = new CallbackThread("ternmq-callbacks");
     private final Wakeups wakeups = new Wakeups();
@@ -126,8 +127,8 @@ final class JdbcEngine implements Engine {
         this.nanoTime = nanoTime;
         this.databaseClock = new DatabaseClock(nanoTime, database.timeMs());
         Dialect dialect = database.dialect();
-        BackgroundFailures failures = new BackgroundFailures(nanoTime);
-        this.timer = new EngineTimer(failures);
+        this.failures = new BackgroundFailures(nanoTime);
+
         PooledConnections shared = database.isPooled() ? new PooledConnections(database.source(), nanoTime) : null;
         this.pool = shared;
         Function<String, Session> session = name -> new Session(
@@ -199,12 +200,7 @@ final class JdbcEngine implements Engine {
         this.jdbcRetention =
                 new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
         if (settings.deletes()) {
-            every(
-                    RETENTION_EVERY,
-                    () -> background.execute(() -> {
-                        jdbcRetention.enforce(checkpointing, background);
-                        background.disconnect();
-                    }));
+            retainPeriodically(() -> jdbcRetention.enforce(checkpointing, background));
         }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
@@ -230,10 +226,14 @@ final class JdbcEngine implements Engine {
 
     /** Enables per-topic retention in a process that does not apply the default retention. */
     void enforceTopicRetention() {
+        retainPeriodically(() -> jdbcRetention.enforceTopics(background));
+    }
+
+    private void retainPeriodically(Runnable retention) {
         every(
                 RETENTION_EVERY,
                 () -> background.execute(() -> {
-                    jdbcRetention.enforceTopics(background);
+                    retention.run();
                     background.disconnect();
                 }));
     }
@@ -275,7 +275,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public Scheduled schedule(Duration delay, Runnable task) {
-        return timer.schedule(delay, task);
+        return timer.schedule(delay, () -> failures.guard(task));
     }
 
     @Override
@@ -302,18 +302,18 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return async(() -> sends.send(partition, message, Map.of()));
+        return Futures.of(() -> sends.send(partition, message, Map.of()));
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return async(() -> sends.send(partition, messages));
+        return Futures.of(() -> sends.send(partition, messages));
     }
 
     /** Runs on the caller's thread and connection. */
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
-        return async(() -> CompletableFuture.completedFuture(sends.join(partition, message, resource)));
+        return Futures.of(() -> CompletableFuture.completedFuture(sends.join(partition, message, resource)));
     }
 
     @Override
@@ -323,13 +323,8 @@ final class JdbcEngine implements Engine {
     }
 
     @Override
-    public void sendOneWay(Partition partition, OutgoingMessage message) {
-        CompletableFuture<SendReceipt> unused = send(partition, message);
-    }
-
-    @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
-        return async(() -> prepared.prepare(
+        return Futures.of(() -> prepared.prepare(
                 sends.target(partition, message.message()),
                 options.transactions().orElseThrow().producerGroup(),
                 message.id(),
@@ -338,33 +333,17 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
-        return async(() -> {
+        return Futures.of(() -> {
             if (message.message().isDelayed()) {
                 throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
             }
-            return jdbcRequestReply.ready().thenCompose(place -> {
-                // an id that the application has chosen may be in use by another request
-                String correlation =
-                        message.message().id().isPresent() ? UUID.randomUUID().toString() : message.id();
-                Map<String, String> properties = Map.of(
-                        PropertyNames.CORRELATION_ID, correlation,
-                        PropertyNames.REPLY_TO_CLIENT, Integer.toString(place),
-                        PropertyNames.TTL, Long.toString(timeout.toMillis()));
-                CompletableFuture<StoredMessage> response = jdbcRequestReply.waitFor(correlation, timeout);
-                CompletableFuture<SendReceipt> unused = async(() -> sends.send(partition, message, properties))
-                        .whenComplete((receipt, failure) -> {
-                            if (failure != null) {
-                                jdbcRequestReply.fail(correlation, failure);
-                            }
-                        });
-                return response;
-            });
+            return jdbcRequestReply.request(message, timeout, properties -> sends.send(partition, message, properties));
         });
     }
 
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
-        return async(() -> jdbcRequestReply.reply(request, body, clock.millis()));
+        return Futures.of(() -> jdbcRequestReply.reply(request, body, clock.millis()));
     }
 
     @Override
@@ -374,7 +353,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
-        return async(() -> jdbcRequestReply.replyFailure(request, reason, clock.millis()));
+        return Futures.of(() -> jdbcRequestReply.replyFailure(request, reason, clock.millis()));
     }
 
     @Override
@@ -386,18 +365,18 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return async(() -> jdbcRecalls.recall(topic, handle));
+        return Futures.of(() -> jdbcRecalls.recall(topic, handle));
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
-        return async(
+        return Futures.of(
                 () -> TransactionBinding.with(resource, connection -> jdbcRecalls.recall(connection, topic, handle)));
     }
 
     @Override
     public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
-        return async(() -> {
+        return Futures.of(() -> {
             if (closed.get()) {
                 throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
             }
@@ -408,7 +387,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
-        return async(() -> offsetReads.read(request, jdbcTopics.cachedGroupId(request.group())));
+        return Futures.of(() -> offsetReads.read(request, jdbcTopics.cachedGroupId(request.group())));
     }
 
     @Override
@@ -445,15 +424,6 @@ final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<Health> health() {
         return health.check();
-    }
-
-    /** Converts a synchronous exception into a failed future. */
-    private static <T> CompletableFuture<T> async(Supplier<CompletableFuture<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     Partition target(Partition selected, Message message) {

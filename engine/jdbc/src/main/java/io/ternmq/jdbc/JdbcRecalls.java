@@ -3,6 +3,7 @@ package io.ternmq.jdbc;
 import io.ternmq.BusyException;
 import io.ternmq.RecallResult;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
 /** Cancels delayed messages by deleting their rows. Thread-safe. */
 final class JdbcRecalls {
@@ -47,7 +47,7 @@ final class JdbcRecalls {
     private final DelayedMessages delayed;
     private final LogTableReader log;
     private final JdbcTopics jdbcTopics;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Scheduler scheduler;
 
     private enum Row {
         ABSENT,
@@ -66,13 +66,13 @@ final class JdbcRecalls {
             DelayedMessages delayed,
             LogTableReader log,
             JdbcTopics jdbcTopics,
-            BiFunction<Duration, Runnable, Scheduled> schedule) {
+            Scheduler scheduler) {
         this.session = session;
         this.dialect = dialect;
         this.delayed = delayed;
         this.log = log;
         this.jdbcTopics = jdbcTopics;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
@@ -122,7 +122,7 @@ final class JdbcRecalls {
                     + " (expected: that transaction to end first, or a recall that joins it)");
         }
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
-        Scheduled unused = schedule.apply(RETRY_PAUSE, () -> paused.complete(true));
+        Scheduled unused = scheduler.schedule(RETRY_PAUSE, () -> paused.complete(true));
         return paused.thenCompose(over -> recall(topic, handle, attempt + 1));
     }
 

@@ -2,13 +2,13 @@ package io.ternmq.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ternmq.BusyException;
-import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
-import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.RequestFailedException;
-import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.SendReceipt;
+import io.ternmq.engine.Engine.Scheduler;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.PendingRequests;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
@@ -28,9 +28,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * reads one partition of it while it has pending requests. Thread-safe.
  */
 final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
-
-    private static final int WAITING_MAX = 100_000;
     private static final int READ_COUNT = 256;
 
     /** The property that marks a response as a failure. The body of such a response is the failure reason. */
@@ -50,9 +48,8 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     private final LogTableReader log;
     private final LogPoller tail;
     private final Appender appender;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final int seed;
-    private final Map<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
+    private final PendingRequests waiting;
     private volatile long next = -1;
     private volatile @Nullable JdbcPartition replies;
 
@@ -63,14 +60,14 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
             LogTableReader log,
             LogPoller tail,
             Appender appender,
-            BiFunction<Duration, Runnable, Scheduled> schedule,
+            Scheduler scheduler,
             int seed) {
         this.jdbcTopics = jdbcTopics;
         this.reading = reading;
         this.log = log;
         this.tail = tail;
         this.appender = appender;
-        this.schedule = schedule;
+        this.waiting = new PendingRequests(scheduler);
         this.seed = seed;
     }
 
@@ -78,7 +75,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
      * Prepares to read responses. Completes with the number of this process's reply partition, once the offset to read
      * from has been set.
      */
-    CompletableFuture<Integer> ready() {
+    private CompletableFuture<Integer> ready() {
         return jdbcTopics.getOrCreate(JdbcNames.REPLIES).thenCompose(jdbcTopic -> {
             JdbcPartition mine = replyPartition(jdbcTopic);
             return reading.submit("finding the end of the reply partition", connection -> {
@@ -95,29 +92,24 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
         return jdbcTopic.parts().get(Math.floorMod(seed, jdbcTopic.parts().size()));
     }
 
-    CompletableFuture<StoredMessage> waitFor(String id, Duration timeout) {
-        CompletableFuture<StoredMessage> response = new CompletableFuture<>();
-        if (waiting.size() >= WAITING_MAX) {
-            response.completeExceptionally(
-                    new BusyException("requests: " + WAITING_MAX + " are awaiting responses (expected: fewer)"));
-            return response;
-        }
-        waiting.put(id, response);
-        tail.add(this);
-        Scheduled end = schedule.apply(
-                timeout,
-                () -> response.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
-        return response.whenComplete((message, failure) -> {
-            end.cancel();
-            waiting.remove(id);
-        });
-    }
-
-    void fail(String id, Throwable failure) {
-        CompletableFuture<StoredMessage> response = waiting.get(id);
-        if (response != null) {
-            response.completeExceptionally(failure);
-        }
+    /** @param send sends the message with these system properties */
+    CompletableFuture<StoredMessage> request(
+            OutgoingMessage message,
+            Duration timeout,
+            Function<Map<String, String>, CompletableFuture<SendReceipt>> send) {
+        // an id that the application has chosen may be in use by another request
+        String correlation =
+                message.message().id().isPresent() ? UUID.randomUUID().toString() : message.id();
+        return ready().thenCompose(replyTo -> waiting.request(correlation, timeout, () -> {
+            tail.add(this);
+            return send.apply(Map.of(
+                    PropertyNames.CORRELATION_ID,
+                    correlation,
+                    PropertyNames.REPLY_TO_CLIENT,
+                    Integer.toString(replyTo),
+                    PropertyNames.TTL,
+                    Long.toString(timeout.toMillis())));
+        }));
     }
 
     CompletableFuture<Void> reply(StoredMessage request, byte[] body, long nowMs) {
@@ -169,7 +161,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
         next = rows.get(rows.size() - 1).pos() + 1;
         for (MessageRow row : rows) {
-            CompletableFuture<StoredMessage> answer = waiting.get(row.id());
+            CompletableFuture<StoredMessage> answer = waiting.find(row.id());
             if (answer != null) {
                 StoredMessage response = row.message(fetchRange.part(), 1, 0);
                 if (response.properties().containsKey(FAILED)) {
@@ -183,7 +175,6 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
 
     @Override
     public void close() {
-        waiting.values()
-                .forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
+        waiting.close();
     }
 }

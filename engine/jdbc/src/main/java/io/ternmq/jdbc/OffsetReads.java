@@ -2,6 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
@@ -15,13 +16,11 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ final class OffsetReads implements AutoCloseable {
     private final LogTableReader log;
     private final LogPoller tail;
     private final JdbcTopics jdbcTopics;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Scheduler scheduler;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
     /** @param isTool whether a read without a group also returns dead letters that were retried for a specific group */
@@ -48,13 +47,13 @@ final class OffsetReads implements AutoCloseable {
             LogTableReader log,
             LogPoller tail,
             JdbcTopics jdbcTopics,
-            BiFunction<Duration, Runnable, Scheduled> schedule) {
+            Scheduler scheduler) {
         this.isTool = isTool;
         this.session = session;
         this.log = log;
         this.tail = tail;
         this.jdbcTopics = jdbcTopics;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
     }
 
     /** @param group the id of the reading group; 0 for none */
@@ -132,7 +131,7 @@ final class OffsetReads implements AutoCloseable {
         }
 
         CompletableFuture<ReadResponse> await() {
-            Scheduled end = schedule.apply(request.waitAtMost(), () -> result.complete(response()));
+            Scheduled end = scheduler.schedule(request.waitAtMost(), () -> result.complete(response()));
             waiting.add(this);
             tail.add(this);
             return result.whenComplete((response, failure) -> {

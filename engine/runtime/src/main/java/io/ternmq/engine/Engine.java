@@ -38,6 +38,12 @@ public interface Engine extends AutoCloseable {
         void cancel();
     }
 
+    /** See {@link Engine#schedule}. */
+    @FunctionalInterface
+    interface Scheduler {
+        Scheduled schedule(Duration delay, Runnable task);
+    }
+
     /**
      * Returns the executor for application callbacks that must not run on engine threads. The default runs them on the
      * calling thread.
@@ -124,7 +130,9 @@ public interface Engine extends AutoCloseable {
     }
 
     /** Sends a message without waiting for a response. */
-    void sendOneWay(Partition partition, OutgoingMessage message);
+    default void sendOneWay(Partition partition, OutgoingMessage message) {
+        var unused = send(partition, message);
+    }
 
     /**
      * Stores a half message, which is invisible to consumers until it is committed. The message must not be delayed.
@@ -165,12 +173,7 @@ public interface Engine extends AutoCloseable {
 
     /**
      * Cancels a delayed message as part of the caller's transaction. May block, because the resource belongs to the
-     * calling thread.
-     *
-     * @param topic the topic of the message
-     * @param handle the recall handle from the message's receipt
-     * @param resource the transaction to join
-     * @return a future of the result, which takes effect only if the transaction commits
+     * calling thread. The result takes effect only if the transaction commits.
      */
     default CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
         return CompletableFuture.failedFuture(new UnsupportedException(

@@ -92,28 +92,19 @@ public interface GroupMember extends AutoCloseable {
     /**
      * Dead-letters a message. The caller must extend the lease first, so that the lease cannot expire while the
      * message is being moved to the dead-letter topic.
+     *
+     * @param reason one line; empty if unknown
      */
-    CompletableFuture<Void> deadLetter(LeasedMessage lease);
-
-    /** Like {@link #deadLetter(LeasedMessage)}, and records a one-line reason if the engine supports it. */
-    default CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return deadLetter(lease);
-    }
+    CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason);
 
     /**
      * Schedules a redelivery of a message that was read by offset rather than leased.
      *
      * @param delay the approximate delay; negative to dead-letter the message
      * @param attemptsMax see {@link #retry}
+     * @param reason one line; empty if unknown
      */
-    CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax);
-
-    /**
-     * Like {@link #sendBack(StoredMessage, Duration, int)}, and records a one-line reason if the engine supports it.
-     */
-    default CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
-        return sendBack(message, delay, attemptsMax);
-    }
+    CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason);
 
     /**
      * Registers a listener that is called when an operator resets the group's offsets, so that a member that reads

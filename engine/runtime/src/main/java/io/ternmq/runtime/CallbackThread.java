@@ -80,10 +80,9 @@ public final class CallbackThread implements Executor, AutoCloseable {
      * Wakes the thread if callbacks are queued. Makes no system call if the queue is empty or the thread is running.
      */
     public void wake() {
-        VarHandle
-                // Make the queued callback visible before reading the sleeper field. The callback thread rechecks the
-                // queue after it sets that field, so no wake-up is lost.
-                .fullFence();
+        // Make the queued callback visible before reading the sleeper field. The callback thread rechecks the queue
+        // after it sets that field, so no wake-up is lost.
+        VarHandle.fullFence();
         if (queue.isEmpty() && !closing) {
             return;
         }

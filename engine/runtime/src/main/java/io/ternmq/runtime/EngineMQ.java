@@ -241,7 +241,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public Admin admin() {
-        return TranslatedAdmin.of(engine, converters);
+        return new TranslatedAdmin(engine, converters);
     }
 
     @Override

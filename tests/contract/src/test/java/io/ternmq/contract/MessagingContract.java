@@ -600,6 +600,14 @@ abstract class MessagingContract {
     }
 
     @Test
+    void requestsWithTheSameIdEachGetTheirOwnResponse() {
+        var first = mq.requestAsync(Message.to(topic).id("same").body("a"), LONG);
+        var second = mq.requestAsync(Message.to(topic).id("same").body("b"), LONG);
+        mq.consumer(group).answer(topic, request -> "hello " + request.text()).start();
+        assertThat(List.of(first.join().text(), second.join().text())).containsExactly("hello a", "hello b");
+    }
+
+    @Test
     void whoAnswersHandlesAMessageThatAsksForNoAnswerOnce() {
         List<String> handled = new CopyOnWriteArrayList<>();
         mq.consumer(group)

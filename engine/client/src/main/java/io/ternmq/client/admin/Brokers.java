@@ -11,6 +11,7 @@ import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Futures;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,12 +61,7 @@ public final class Brokers {
 
     /** Runs an action on all brokers concurrently. Fails if any of them fails. */
     public <T> CompletableFuture<List<T>> each(Function<ServerConnection, CompletableFuture<T>> action) {
-        return find().thenCompose(masters -> {
-            List<CompletableFuture<T>> results =
-                    masters.values().stream().map(connections::to).map(action).toList();
-            return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(
-                            all -> results.stream().map(CompletableFuture::join).toList());
-        });
+        return find().thenCompose(masters ->
+                Futures.results(masters.values().stream().map(connections::to).map(action)));
     }
 }

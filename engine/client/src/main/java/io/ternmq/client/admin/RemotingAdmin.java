@@ -16,15 +16,16 @@ import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Admin operations on a remote server. Thread-safe. */
 public final class RemotingAdmin implements ProtocolAdmin {
@@ -119,11 +119,9 @@ public final class RemotingAdmin implements ProtocolAdmin {
         String what = "list the clusters";
         return nameServers.request(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, what, timeoutMs), response -> {
             JsonObject body = JsonObject.read(response.body());
-            return Set.copyOf(Stream.concat(
-                            body.object("brokerAddrTable").names().stream(),
-                            body.object("clusterAddrTable").names().stream())
-                    .distinct()
-                    .toList());
+            Set<String> names = new HashSet<>(body.object("brokerAddrTable").names());
+            names.addAll(body.object("clusterAddrTable").names());
+            return names;
         });
     }
 
@@ -134,19 +132,15 @@ public final class RemotingAdmin implements ProtocolAdmin {
             if (route.brokers().isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
-            CompletableFuture<Long> messages = route.readable().stream()
-                    .map(offsetClient::range)
-                    .map(range -> range.thenApply(RemotingAdmin::count))
-                    .reduce((one, other) -> one.thenCombine(other, Long::sum))
-                    .orElseGet(() -> CompletableFuture.completedFuture(0L));
+            CompletableFuture<Long> messages = Futures.results(
+                            route.readable().stream().map(offsetClient::range))
+                    .thenApply(ranges -> ranges.stream()
+                            .mapToLong(range -> range.end() - range.begin())
+                            .sum());
             return messages.thenCombine(
                     countDelayed(name),
                     (stored, delayed) -> Optional.of(new TopicDescription(name, route.readable(), stored, delayed)));
         });
-    }
-
-    private static long count(OffsetRange range) {
-        return range.end() - range.begin();
     }
 
     /** Counts a topic's pending delayed messages. A broker that does not support this query contributes zero. */
@@ -240,9 +234,8 @@ public final class RemotingAdmin implements ProtocolAdmin {
     private CompletableFuture<Void> everyNameServer(Supplier<Call> newCall) {
         return nameServers
                 .addresses()
-                .thenCompose(addresses -> CompletableFuture.allOf(addresses.stream()
-                        .map(address -> newCall.get().expect(connections.to(address)))
-                        .toArray(CompletableFuture<?>[]::new)));
+                .thenCompose(addresses -> Futures.all(
+                        addresses.stream().map(address -> newCall.get().expect(connections.to(address)))));
     }
 
     @Override
@@ -296,7 +289,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
             if (route.brokers().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic + "' (expected: one that exists)");
             }
-            return CompletableFuture.allOf(route.brokers().values().stream()
+            return Futures.all(route.brokers().values().stream()
                     .map(broker -> new Call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what, timeoutMs)
                             .field("topic", topic)
                             .field("group", group)
@@ -308,8 +301,9 @@ public final class RemotingAdmin implements ProtocolAdmin {
                                 case ResponseCode.CONSUMER_NOT_ONLINE -> false;
                                 default -> throw WireErrors.rejected(what, response);
                             })
-                            .thenCompose(done -> done ? completed() : commitOffsetsAt(group, route.readable(), time)))
-                    .toArray(CompletableFuture<?>[]::new));
+                            .thenCompose(done -> done
+                                    ? CompletableFuture.allOf()
+                                    : commitOffsetsAt(group, route.readable(), time))));
         });
     }
 
@@ -318,14 +312,9 @@ public final class RemotingAdmin implements ProtocolAdmin {
      * so do nothing when no consumer is online.
      */
     private CompletableFuture<Void> commitOffsetsAt(String group, List<Partition> partitions, Instant time) {
-        return CompletableFuture.allOf(partitions.stream()
+        return Futures.all(partitions.stream()
                 .map(partition -> offsetClient
                         .at(partition, time)
-                        .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset))))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static CompletableFuture<Void> completed() {
-        return CompletableFuture.completedFuture(null);
+                        .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset)))));
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,14 +30,10 @@ final class ServerHealth {
      * working brokers remain usable.
      */
     CompletableFuture<Health> check() {
-        return brokers.find().thenCompose(found -> {
-            List<CompletableFuture<BrokerStatus>> statuses = found.entrySet().stream()
-                    .map(broker -> status(broker.getKey(), connections.to(broker.getValue())))
-                    .toList();
-            return CompletableFuture.allOf(statuses.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> health(
-                            statuses.stream().map(CompletableFuture::join).toList()));
-        });
+        return brokers.find()
+                .thenCompose(found -> Futures.results(found.entrySet().stream()
+                        .map(broker -> status(broker.getKey(), connections.to(broker.getValue())))))
+                .thenApply(ServerHealth::health);
     }
 
     /** Whether a broker is working, and its problems. */

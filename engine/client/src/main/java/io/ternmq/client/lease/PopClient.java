@@ -15,6 +15,7 @@ import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -61,9 +62,8 @@ public final class PopClient {
     public CompletableFuture<Void> enterLane() {
         return context.member().lane().isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.allOf(context.member().topics().keySet().stream()
-                        .map(name -> poller(name).enterLane())
-                        .toArray(CompletableFuture<?>[]::new));
+                : Futures.all(context.member().topics().keySet().stream()
+                        .map(name -> poller(name).enterLane()));
     }
 
     private TopicPoller poller(String topic) {

@@ -18,6 +18,7 @@ import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +145,7 @@ public final class ClientRegistration implements ConnectionListener {
      */
     private CompletableFuture<Void> checkFilters(MemberOptions options) {
         HeartbeatBody body = new HeartbeatBody(clientId, List.of(), List.of(), version.get());
-        return CompletableFuture.allOf(options.topics().entrySet().stream()
+        return Futures.all(options.topics().entrySet().stream()
                 .filter(topic -> topic.getValue().kind() == Filter.Kind.SQL)
                 .map(topic -> anyBroker.request(broker -> new Call(
                                 RequestCode.CHECK_CLIENT_CONFIG,
@@ -152,8 +153,7 @@ public final class ClientRegistration implements ConnectionListener {
                                         + topic.getValue().expression(),
                                 timeoutMs)
                         .body(body.subscription(options.group(), topic.getKey(), topic.getValue()))
-                        .expect(broker)))
-                .toArray(CompletableFuture<?>[]::new));
+                        .expect(broker))));
     }
 
     /** One member's registration in a group. */
@@ -200,10 +200,9 @@ public final class ClientRegistration implements ConnectionListener {
          */
         private CompletableFuture<Void> leaveLane() {
             String lane = member.options().lane().orElse("");
-            return CompletableFuture.allOf(group.lastInLane(member).stream()
+            return Futures.all(group.lastInLane(member).stream()
                     .map(topic -> sendUnregister(
-                            group.name(), Map.of("consumerGroup", group.name(), "lane", lane, "topic", topic)))
-                    .toArray(CompletableFuture<?>[]::new));
+                            group.name(), Map.of("consumerGroup", group.name(), "lane", lane, "topic", topic))));
         }
     }
 
@@ -232,7 +231,7 @@ public final class ClientRegistration implements ConnectionListener {
                 LOG.debug("Cannot notify {} that this client has left group {}", broker, group, closed);
             }
         }
-        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
+        return Futures.all(sent);
     }
 
     /**
@@ -241,8 +240,7 @@ public final class ClientRegistration implements ConnectionListener {
      */
     private CompletableFuture<Void> register(Stream<String> topics) {
         heartbeat.start();
-        CompletableFuture<?>[] found = topics.map(routeCache::route).toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(found).thenCompose(known -> heartbeatAny());
+        return Futures.all(topics.map(routeCache::route)).thenCompose(known -> heartbeatAny());
     }
 
     /**
@@ -253,11 +251,9 @@ public final class ClientRegistration implements ConnectionListener {
         Stream<String> topics = groups.values().stream()
                 .flatMap(group -> group.mergedOptions().stream())
                 .flatMap(options -> options.topics().keySet().stream());
-        CompletableFuture<?>[] found = Stream.concat(Stream.of(RouteCache.TEMPLATE_TOPIC), topics)
-                .distinct()
-                .map(routeCache::route)
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<?> unused = CompletableFuture.allOf(found).whenComplete((all, failure) -> {
+        Stream<String> routed =
+                Stream.concat(Stream.of(RouteCache.TEMPLATE_TOPIC), topics).distinct();
+        CompletableFuture<?> unused = Futures.all(routed.map(routeCache::route)).whenComplete((all, failure) -> {
             heartbeatAll();
             for (JoinedGroup group : groups.values()) {
                 CompletableFuture<Void> unusedMembers = refreshMembers(group);
@@ -278,12 +274,11 @@ public final class ClientRegistration implements ConnectionListener {
                 .map(this::sendHeartbeat)
                 .toList();
         CompletableFuture<Void> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((all, failure) -> {
-                    if (sent.isEmpty() || sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
-                        result.completeExceptionally(joinFailure(failure));
-                    }
-                });
+        CompletableFuture<?> unused = Futures.all(sent).whenComplete((all, failure) -> {
+            if (sent.isEmpty() || sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
+                result.completeExceptionally(joinFailure(failure));
+            }
+        });
         sent.forEach(one -> completeWith(one, result));
         return result;
     }

@@ -6,13 +6,12 @@ import io.ternmq.Partition;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.EpochClock;
@@ -39,15 +38,9 @@ public final class Lags {
     public CompletableFuture<Lag> find(String group, String topic) {
         return routeCache
                 .readable(topic)
-                .thenCompose(partitions -> sum(partitions.stream()
-                        .map(partition -> find(group, partition))
-                        .toList()));
-    }
-
-    private static CompletableFuture<Lag> sum(List<CompletableFuture<Lag>> parts) {
-        return parts.stream()
-                .reduce((one, other) -> one.thenCombine(other, Lag::plus))
-                .orElseGet(() -> CompletableFuture.completedFuture(Lag.NONE));
+                .thenCompose(
+                        partitions -> Futures.results(partitions.stream().map(partition -> find(group, partition))))
+                .thenApply(lags -> lags.stream().reduce(Lag.NONE, Lag::plus));
     }
 
     private CompletableFuture<Lag> find(String group, Partition partition) {
@@ -79,12 +72,8 @@ public final class Lags {
             long next = range.clamp(committed.orElse(range.begin()));
             return next >= range.end()
                     ? CompletableFuture.completedFuture(Lag.NONE)
-                    : age(partition, next).thenApply(age -> new Lag(count(range, next), age));
+                    : age(partition, next).thenApply(age -> new Lag(range.end() - next, age));
         });
-    }
-
-    private static long count(OffsetRange range, long next) {
-        return range.end() - next;
     }
 
     private CompletableFuture<Duration> age(Partition partition, long offset) {

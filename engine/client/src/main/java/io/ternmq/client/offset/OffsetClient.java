@@ -8,6 +8,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.EpochMillis;
+import io.ternmq.runtime.message.Futures;
 import java.time.Instant;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -54,9 +55,7 @@ public final class OffsetClient {
 
     /** Commits the next offset to consume for each partition. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return CompletableFuture.allOf(offsets.entrySet().stream()
-                .map(entry -> commit(group, entry.getKey(), entry.getValue()))
-                .toArray(CompletableFuture<?>[]::new));
+        return Futures.all(offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())));
     }
 
     private CompletableFuture<Void> commit(String group, Partition partition, long offset) {

@@ -13,6 +13,7 @@ import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Futures;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,8 +62,7 @@ public final class RecallClient {
                     .distinct()
                     .map(broker -> recall(topic, broker, encode("v1 " + topic + ' ' + broker + ' ' + timerKey)))
                     .toList();
-            return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                    .handle((done, failure) -> merge(results));
+            return Futures.all(results).handle((done, failure) -> merge(results));
         });
     }
 

@@ -11,6 +11,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -56,11 +57,12 @@ public final class TransactionCheckResponder implements AutoCloseable {
         this.checker = checker;
         this.endTransactionClient = endTransactionClient;
         this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread thread = new Thread(task, "tern-transactions");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                THREADS,
+                THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING_MAX),
+                DaemonThreads.named("tern-transactions"));
         threads.allowCoreThreadTimeOut(true);
         connections.on(RequestCode.CHECK_TRANSACTION_STATE, this::onCheck);
     }

@@ -6,6 +6,7 @@ import io.netty.util.concurrent.Future;
 import io.ternmq.ClosedException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -104,8 +105,7 @@ public final class Connections implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        CompletableFuture<Void> ended = CompletableFuture.allOf(
-                byAddress.values().stream().map(ServerConnection::close).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> ended = Futures.all(byAddress.values().stream().map(ServerConnection::close));
         if (inEventLoop()) {
             CompletableFuture<?> unused =
                     ended.thenApply(nothing -> shutdownLoops().isDone());

@@ -1,14 +1,12 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
-import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MemberAdmin;
@@ -16,13 +14,14 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ScheduleAdmin;
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.common.SingleShardAdmin;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * The admin interface of a queue in a database, which counts as one shard. It neither authorizes nor audits, because
  * anyone with access to the database can change its tables anyway. Thread-safe.
  */
-public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin {
+public final class DatabaseAdmin extends SingleShardAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmin.class);
     private static final long JOB_THREAD_IDLE_S = 5;
 
@@ -48,6 +47,7 @@ public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin 
 
     /** @param timeout how long to wait for each statement */
     public DatabaseAdmin(AdminParts parts, Duration timeout) {
+        super(JdbcTopics.BROKER);
         this.hasSchedules = parts.dialect().version() >= 3;
         AdminContext context = AdminContext.of(parts, timeout);
         Jobs jobs = jobs(parts.clock());
@@ -68,11 +68,7 @@ public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin 
 
     /** The thread exists only while a job runs. A job fails at its next step once the engine is closed. */
     private static Jobs jobs(DatabaseClock clock) {
-        ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "ternmq-jobs");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("ternmq-jobs"));
         threads.setKeepAliveTime(JOB_THREAD_IDLE_S, TimeUnit.SECONDS);
         threads.allowCoreThreadTimeOut(true);
         return new Jobs(
@@ -117,23 +113,5 @@ public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin 
             capabilities.add(Capability.SCHEDULES);
         }
         return capabilities;
-    }
-
-    @Override
-    public List<String> shards() {
-        return List.of(JdbcTopics.BROKER);
-    }
-
-    @Override
-    public AdminAreas shard(String broker) {
-        if (!broker.equals(JdbcTopics.BROKER)) {
-            throw AdminException.invalid("broker: " + broker + " (expected: " + JdbcTopics.BROKER + ")");
-        }
-        return this;
-    }
-
-    @Override
-    public List<String> missingShards() {
-        return List.of();
     }
 }

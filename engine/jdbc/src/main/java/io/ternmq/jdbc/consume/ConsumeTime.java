@@ -1,11 +1,11 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.function.BiFunction;
 
 /** The clocks and timeouts used for consumption. Thread-safe. */
 final class ConsumeTime {
@@ -24,18 +24,14 @@ final class ConsumeTime {
 
     private final DatabaseClock clock;
     private final InstantSource localClock;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Scheduler scheduler;
     private final Duration heartbeat;
 
     /** @param heartbeat the heartbeat interval */
-    ConsumeTime(
-            DatabaseClock clock,
-            InstantSource localClock,
-            BiFunction<Duration, Runnable, Scheduled> schedule,
-            Duration heartbeat) {
+    ConsumeTime(DatabaseClock clock, InstantSource localClock, Scheduler scheduler, Duration heartbeat) {
         this.clock = clock;
         this.localClock = localClock;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
         this.heartbeat = heartbeat;
     }
 
@@ -59,6 +55,6 @@ final class ConsumeTime {
     }
 
     void later(Duration delay, Runnable task) {
-        Scheduled unused = schedule.apply(delay, task);
+        Scheduled unused = scheduler.schedule(delay, task);
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.message.MessageRow;
@@ -18,6 +18,7 @@ import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.message.Futures;
 import io.ternmq.runtime.read.LatestStart;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
@@ -69,7 +69,7 @@ public final class JdbcConsumers implements AutoCloseable {
             WaitingMessages waiting,
             DatabaseClock clock,
             InstantSource localClock,
-            BiFunction<Duration, Runnable, Scheduled> schedule) {}
+            Scheduler scheduler) {}
 
     /**
      * Starts the heartbeat.
@@ -87,7 +87,7 @@ public final class JdbcConsumers implements AutoCloseable {
         this.failed =
                 new FailureRouter(jdbcTopics, dependencies.appender(), dependencies.waiting(), dependencies.clock());
         ConsumeTime time =
-                new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
+                new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.scheduler(), heartbeat);
         this.processes = new Processes(dialect, dependencies.clock(), process, time.lease());
         this.partitionAssignor = new PartitionAssignor(
                 dialect,
@@ -129,7 +129,7 @@ public final class JdbcConsumers implements AutoCloseable {
         }
         return jdbcTopics
                 .getOrCreateGroup(terms.group())
-                .thenCompose(group -> CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(group -> Futures.all(creations)
                         .thenCompose(created -> LatestStart.skipExisting(engine, terms, Duration.ZERO))
                         .thenCompose(
                                 begun -> partitionAssignor.join(group, Processes.Registration.of(terms, name), events))

@@ -96,7 +96,7 @@ final class JdbcMember implements GroupMember {
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
         return failed.isExhausted(lease.message(), group, attemptsMax)
-                ? deadLetter(lease)
+                ? deadLetter(lease, "")
                 : topicOf(lease).retry(lease, delay);
     }
 
@@ -106,21 +106,11 @@ final class JdbcMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return deadLetter(lease, "");
-    }
-
-    @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return topicOf(lease)
                 .check(lease)
                 .thenCompose(held -> failed.deadLetter(lease.message(), group, reason))
                 .thenCompose(deadLettered -> ack(lease));
-    }
-
-    @Override
-    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
-        return sendBack(message, delay, attemptsMax, "");
     }
 
     @Override

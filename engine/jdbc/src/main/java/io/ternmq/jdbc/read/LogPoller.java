@@ -2,6 +2,7 @@ package io.ternmq.jdbc.read;
 
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class LogPoller {
     private final Session session;
     private final LogTableReader log;
     private final JdbcTopics jdbcTopics;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
     private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
@@ -90,13 +90,13 @@ public final class LogPoller {
             Session session,
             LogTableReader log,
             JdbcTopics jdbcTopics,
-            BiFunction<Duration, Runnable, Scheduled> schedule,
+            Scheduler scheduler,
             LongSupplier nanoTime,
             Duration pauseMax) {
         this.session = session;
         this.log = log;
         this.jdbcTopics = jdbcTopics;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
     }
@@ -313,7 +313,7 @@ public final class LogPoller {
             next.cancel();
         }
         if (!isSubmitted) {
-            next = schedule.apply(after, () -> {
+            next = scheduler.schedule(after, () -> {
                 synchronized (this) {
                     next = null;
                     submitPoll();

@@ -2,6 +2,7 @@ package io.ternmq.jdbc.send;
 
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +52,7 @@ public final class OutboxRelay {
     private final Dialect dialect;
     private final DatabaseClock clock;
     private final Runnable onStored;
-    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
     private final LockedRows locked = new LockedRows();
@@ -73,14 +73,14 @@ public final class OutboxRelay {
             Dialect dialect,
             DatabaseClock clock,
             Runnable onStored,
-            BiFunction<Duration, Runnable, Scheduled> schedule,
+            Scheduler scheduler,
             LongSupplier nanoTime,
             Duration pauseMax) {
         this.session = session;
         this.dialect = dialect;
         this.clock = clock;
         this.onStored = onStored;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
         this.nextFullScanNanos = nanoTime.getAsLong();
@@ -108,7 +108,7 @@ public final class OutboxRelay {
             next.cancel();
         }
         nextNanos = nanoTime.getAsLong() + after.toNanos();
-        next = schedule.apply(after, this::submitPoll);
+        next = scheduler.schedule(after, this::submitPoll);
     }
 
     private synchronized void submitPoll() {

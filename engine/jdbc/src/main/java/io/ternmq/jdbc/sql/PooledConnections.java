@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.sql;
 
+import io.ternmq.runtime.DaemonThreads;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
@@ -39,11 +40,8 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
     private final LongSupplier nanoTime;
 
     /** One thread may be blocked in the pool while the other returns connections to it. */
-    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2, task -> {
-        Thread thread = new Thread(task, "ternmq-pool");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor threads =
+            new ScheduledThreadPoolExecutor(2, DaemonThreads.named("ternmq-pool"));
 
     private final Map<BorrowedConnection, Long> borrowedNanos = new HashMap<>();
     private final Deque<BorrowedConnection> idle = new ArrayDeque<>();

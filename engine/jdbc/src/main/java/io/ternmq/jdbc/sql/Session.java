@@ -3,6 +3,7 @@ package io.ternmq.jdbc.sql;
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.TernMQException;
+import io.ternmq.runtime.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -66,12 +67,8 @@ public final class Session implements AutoCloseable {
         this.failures = failures;
         this.dialect = dialect;
         this.nanoTime = nanoTime;
-        this.thread =
-                new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread created = new Thread(task, name);
-                    created.setDaemon(true);
-                    return created;
-                });
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), DaemonThreads.named(name));
     }
 
     /**

@@ -54,11 +54,7 @@ public final class TranslatedAdmin implements Admin {
     private final AdminCalls calls;
     private final @Nullable ProtocolAdmin protocol;
 
-    public static Admin of(Engine engine, Converters converters) {
-        return new TranslatedAdmin(engine, converters);
-    }
-
-    private TranslatedAdmin(Engine engine, Converters converters) {
+    public TranslatedAdmin(Engine engine, Converters converters) {
         this.engine = engine;
         this.converters = converters;
         this.calls = new AdminCalls(engine::serverAdmin);

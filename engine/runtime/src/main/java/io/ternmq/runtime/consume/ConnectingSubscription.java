@@ -4,8 +4,8 @@ import io.ternmq.Lag;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
+import io.ternmq.runtime.DaemonThreads;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +49,7 @@ final class ConnectingSubscription implements Subscription {
         this.onClosed = onClosed;
         this.outageLog = new OutageLog(LOG, "Joining the group '" + plan.group() + "'");
         outageLog.failed(cause, RETRY_DELAY);
-        Thread thread = new Thread(this::join, "ternmq-" + plan.group() + "-joining");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("ternmq-" + plan.group() + "-joining", this::join);
     }
 
     private void join() {
@@ -104,9 +102,7 @@ final class ConnectingSubscription implements Subscription {
 
     @Override
     public Set<String> topics() {
-        Set<String> names = new LinkedHashSet<>();
-        plan.topics().forEach(topic -> names.add(topic.topic()));
-        return names;
+        return plan.topicNames();
     }
 
     @Override

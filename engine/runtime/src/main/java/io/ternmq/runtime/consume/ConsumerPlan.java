@@ -10,10 +10,13 @@ import io.ternmq.engine.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * The configuration of one consumer.
@@ -55,6 +58,10 @@ record ConsumerPlan(
         Map<String, Filter> filters = new LinkedHashMap<>();
         topics.forEach(topic -> filters.put(topic.topic(), topic.filter()));
         return new MemberOptions(group, mode, filters, ordered, options.lane(), start());
+    }
+
+    Set<String> topicNames() {
+        return topics.stream().map(TopicPlan::topic).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     StartAt start() {

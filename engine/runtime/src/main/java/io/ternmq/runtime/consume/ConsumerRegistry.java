@@ -1,7 +1,6 @@
 package io.ternmq.runtime.consume;
 
 import io.ternmq.AllocationStrategy;
-import io.ternmq.MembershipListener;
 import io.ternmq.Partition;
 import io.ternmq.RequestHandler;
 import io.ternmq.StartAt;
@@ -14,6 +13,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.Futures;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.Start;
 import java.time.Duration;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,13 +81,10 @@ public final class ConsumerRegistry {
     }
 
     private Subscription join(ConsumerPlan plan) {
-        AtomicReference<@Nullable Runnable> membershipCallback = new AtomicReference<>();
-        GroupMember member = Awaiting.get(engine.join(plan.memberOptions(), () -> {
-            Runnable callback = membershipCallback.get();
-            if (callback != null) {
-                callback.run();
-            }
-        }));
+        AtomicReference<Runnable> membershipCallback = new AtomicReference<>(() -> {});
+        GroupMember member = Awaiting.get(engine.join(
+                plan.memberOptions(),
+                () -> Objects.requireNonNull(membershipCallback.get()).run()));
         ThreadPoolExecutor ownedPool = plan.options().executor().isPresent()
                 ? null
                 : HandlerThreads.of(
@@ -97,17 +94,14 @@ public final class ConsumerRegistry {
         HandlerInvoker handlerInvoker =
                 new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
         List<TopicConsumption> topics = new ArrayList<>();
-        AtomicReference<@Nullable EngineSubscription> self = new AtomicReference<>();
-        EngineSubscription subscription = new EngineSubscription(engine, plan, member, handlerInvoker, topics, () -> {
-            EngineSubscription ended = self.get();
-            if (ended != null) {
-                running.remove(ended);
-            }
-            if (ownedPool != null) {
-                ownedPool.shutdown();
-            }
-        });
-        self.set(subscription);
+        EngineSubscription subscription =
+                new EngineSubscription(engine, plan, member, handlerInvoker, topics, ended -> {
+                    running.remove(ended);
+                    if (ownedPool != null) {
+                        ownedPool.shutdown();
+                    }
+                });
+
         running.add(subscription);
         try {
             begin(plan, member, handlerInvoker, executor, topics);
@@ -115,7 +109,7 @@ public final class ConsumerRegistry {
             subscription.close();
             throw e;
         }
-        member.onReset(offsets -> reset(topics, offsets));
+        member.onReset(offsets -> TopicReading.among(topics).forEach(reading -> reading.reset(offsets)));
         membershipCallback.set(() -> onMembershipChanged(plan, member, topics));
         onMembershipChanged(plan, member, topics);
         return subscription;
@@ -146,8 +140,7 @@ public final class ConsumerRegistry {
                     engine, plan, RetryTopic.of(plan), handlerInvoker, executor, readingOptions(plan, member, all)));
         }
         topics.addAll(readings);
-        Awaiting.get(CompletableFuture.allOf(
-                readings.stream().map(TopicReading::begin).toArray(CompletableFuture<?>[]::new)));
+        Awaiting.get(Futures.all(readings.stream().map(TopicReading::begin)));
     }
 
     private Positions positions(ConsumerPlan plan) {
@@ -169,7 +162,7 @@ public final class ConsumerRegistry {
                         plan.group(),
                         message,
                         failure);
-                return ConsumerRegistry::completed;
+                return CompletableFuture::allOf;
             });
         }
         AllocationStrategy strategy = plan.options().allocation().orElseThrow();
@@ -177,11 +170,6 @@ public final class ConsumerRegistry {
                 positions,
                 partitions -> strategy.allocate(member.name(), member.members(), partitions),
                 (message, failure) -> sendBackAction(plan, member, message, failure));
-    }
-
-    @SuppressWarnings("NullAway") // null is the only value of Void
-    private static CompletableFuture<Void> completed() {
-        return CompletableFuture.completedFuture(null);
     }
 
     private static Supplier<CompletableFuture<Void>> sendBackAction(
@@ -192,36 +180,21 @@ public final class ConsumerRegistry {
         return () -> member.sendBack(message, delay, plan.retry().attempts(), reason);
     }
 
-    private static void reset(List<TopicConsumption> topics, Map<Partition, Long> offsets) {
-        for (TopicConsumption topic : topics) {
-            if (topic instanceof TopicReading reading) {
-                reading.reset(offsets);
-            }
-        }
-    }
-
     private static void onMembershipChanged(ConsumerPlan plan, GroupMember member, List<TopicConsumption> topics) {
-        List<CompletableFuture<Void>> rebalances = new ArrayList<>();
-        for (TopicConsumption topic : topics) {
-            if (topic instanceof TopicReading reading && plan.mode() == MemberOptions.Mode.PARTITIONED) {
-                rebalances.add(reading.refresh());
-            }
-        }
-        MembershipListener listener = plan.options().membership().orElse(null);
-        if (listener != null) {
-            CompletableFuture<Void> unused = CompletableFuture.allOf(rebalances.toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((nothing, failure) -> listener.changed(member.members(), assigned(topics)));
-        }
+        List<TopicReading> readings = TopicReading.among(topics);
+        CompletableFuture<Void> rebalanced = plan.mode() == MemberOptions.Mode.PARTITIONED
+                ? Futures.all(readings.stream().map(TopicReading::refresh))
+                : CompletableFuture.allOf();
+        plan.options().membership().ifPresent(listener -> {
+            var unused = rebalanced.whenComplete(
+                    (nothing, failure) -> listener.changed(member.members(), assigned(readings)));
+        });
     }
 
-    private static List<Partition> assigned(List<TopicConsumption> topics) {
-        List<Partition> all = new ArrayList<>();
-        for (TopicConsumption topic : topics) {
-            if (topic instanceof TopicReading reading) {
-                all.addAll(reading.partitions());
-            }
-        }
-        all.removeIf(RetryTopic::contains);
-        return all;
+    private static List<Partition> assigned(List<TopicReading> readings) {
+        return readings.stream()
+                .flatMap(reading -> reading.partitions().stream())
+                .filter(partition -> !RetryTopic.contains(partition))
+                .toList();
     }
 }

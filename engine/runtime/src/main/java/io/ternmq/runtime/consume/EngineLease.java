@@ -54,6 +54,6 @@ final class EngineLease implements Lease {
     @Override
     public synchronized void deadLetter() {
         lease = Awaiting.get(member.extend(lease, InvisibleTime.DEAD_LETTERING));
-        Awaiting.get(member.deadLetter(lease));
+        Awaiting.get(member.deadLetter(lease, ""));
     }
 }

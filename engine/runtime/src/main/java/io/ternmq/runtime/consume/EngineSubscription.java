@@ -6,14 +6,15 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +29,8 @@ final class EngineSubscription implements Subscription {
     private final GroupMember member;
     private final HandlerInvoker handlerInvoker;
     private final List<? extends TopicConsumption> topics;
-    private final Runnable whenClosed;
-    private final AtomicBoolean finishLeaving = new AtomicBoolean();
+    private final Consumer<EngineSubscription> whenClosed;
+    private final AtomicBoolean hasLeft = new AtomicBoolean();
     private @Nullable CompletableFuture<Void> stopping;
     private volatile boolean paused;
 
@@ -40,7 +41,7 @@ final class EngineSubscription implements Subscription {
             GroupMember member,
             HandlerInvoker handlerInvoker,
             List<? extends TopicConsumption> topics,
-            Runnable whenClosed) {
+            Consumer<EngineSubscription> whenClosed) {
         this.engine = engine;
         this.plan = plan;
         this.member = member;
@@ -56,9 +57,7 @@ final class EngineSubscription implements Subscription {
 
     @Override
     public Set<String> topics() {
-        Set<String> names = new LinkedHashSet<>();
-        plan.topics().forEach(topic -> names.add(topic.topic()));
-        return names;
+        return plan.topicNames();
     }
 
     @Override
@@ -93,13 +92,7 @@ final class EngineSubscription implements Subscription {
     }
 
     private Lag localLag() {
-        Lag sum = Lag.NONE;
-        for (TopicConsumption topic : topics) {
-            if (topic instanceof TopicReading reading) {
-                sum = sum.plus(reading.lag());
-            }
-        }
-        return sum;
+        return TopicReading.among(topics).stream().map(TopicReading::lag).reduce(Lag.NONE, Lag::plus);
     }
 
     @Override
@@ -149,9 +142,9 @@ final class EngineSubscription implements Subscription {
             LOG.warn("Leaving group '{}' while handlers are still running", plan.group());
             topics.forEach(TopicConsumption::abandon);
         }
-        if (!finishLeaving.getAndSet(true)) {
+        if (!hasLeft.getAndSet(true)) {
             member.close();
-            whenClosed.run();
+            whenClosed.accept(this);
         }
         return ended;
     }
@@ -159,8 +152,7 @@ final class EngineSubscription implements Subscription {
     /** Idempotent: all callers get the same future. */
     private synchronized CompletableFuture<Void> stopped() {
         if (stopping == null) {
-            stopping = CompletableFuture.allOf(
-                    topics.stream().map(TopicConsumption::stop).toArray(CompletableFuture<?>[]::new));
+            stopping = Futures.all(topics.stream().map(TopicConsumption::stop));
         }
         return stopping;
     }

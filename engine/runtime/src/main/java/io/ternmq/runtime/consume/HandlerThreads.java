@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -22,11 +23,10 @@ final class HandlerThreads extends ThreadPoolExecutor {
 
     static HandlerThreads of(String group, int count) {
         AtomicInteger number = new AtomicInteger();
-        return new HandlerThreads(count, task -> {
-            Thread thread = new Thread(task, "ternmq-" + group + '-' + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new HandlerThreads(
+                count,
+                task -> DaemonThreads.named("ternmq-" + group + '-' + number.incrementAndGet())
+                        .newThread(task));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -168,20 +169,11 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     private void settle(LeasedMessage last, String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
-        CompletableFuture<Void> unused = invoke(last, action).whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> unused = Futures.of(() -> action.apply(last)).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 failed(outcome, action, Awaiting.cause(failure));
             }
         });
-    }
-
-    private static CompletableFuture<Void> invoke(
-            LeasedMessage last, Function<LeasedMessage, CompletableFuture<Void>> action) {
-        try {
-            return action.apply(last);
-        } catch (RuntimeException e) { // for example, a delay that overflows the clock
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private void failed(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action, Throwable cause) {

@@ -36,9 +36,6 @@ final class PartitionLoop {
     private boolean paused;
     private boolean stopping;
 
-    /** Receives a loop's offset updates and handler failures. */
-    record Listener(LongConsumer moved, ReadFailurePolicy failures) {}
-
     /** @param workers shared by all partitions of the topic */
     PartitionLoop(
             Engine engine,
@@ -46,14 +43,15 @@ final class PartitionLoop {
             TopicPlan topic,
             Workers<ReadBatch.Piece> workers,
             Partition partition,
-            Listener listener) {
+            LongConsumer moved,
+            ReadFailurePolicy failures) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
         this.workers = workers;
         this.partition = partition;
-        this.moved = listener.moved();
-        this.failures = listener.failures();
+        this.moved = moved;
+        this.failures = failures;
         this.outageLog = new OutageLog(LOG, "Reading " + partition);
     }
 
@@ -142,7 +140,7 @@ final class PartitionLoop {
     }
 
     /**
-     * Updates the offset and reports it to the listener. Runs under the lock, so that the final commit after a stop
+     * Updates the offset and reports it. Runs under the lock, so that the final commit after a stop
      * sees every offset reported before the stop, and no offset is reported after that commit.
      */
     private void advance(long nextOffset) {

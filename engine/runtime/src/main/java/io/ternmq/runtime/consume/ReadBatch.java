@@ -5,6 +5,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -121,21 +122,13 @@ final class ReadBatch {
     }
 
     private void sendBack(int index, Supplier<CompletableFuture<Void>> sendingBack) {
-        CompletableFuture<Void> unused = invoke(sendingBack).whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> unused = Futures.of(sendingBack).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 done(index, index + 1);
             } else {
                 backOff(index, sendingBack, Awaiting.cause(failure));
             }
         });
-    }
-
-    private static CompletableFuture<Void> invoke(Supplier<CompletableFuture<Void>> sendingBack) {
-        try {
-            return sendingBack.get();
-        } catch (RuntimeException e) { // for example, no connection
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private void backOff(int index, Supplier<CompletableFuture<Void>> sendingBack, Throwable cause) {

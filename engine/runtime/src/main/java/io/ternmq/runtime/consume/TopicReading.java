@@ -3,6 +3,7 @@ package io.ternmq.runtime.consume;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
+import io.ternmq.runtime.message.Futures;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.ReadingLag;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,13 @@ final class TopicReading implements TopicConsumption {
                 LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
     }
 
+    static List<TopicReading> among(List<? extends TopicConsumption> topics) {
+        return topics.stream()
+                .filter(TopicReading.class::isInstance)
+                .map(TopicReading.class::cast)
+                .toList();
+    }
+
     /** Starts reading. The future completes when all assigned partitions have started. */
     CompletableFuture<Void> begin() {
         scheduleCommit();
@@ -141,7 +150,7 @@ final class TopicReading implements TopicConsumption {
             }
             ending.values().removeIf(CompletableFuture::isDone);
         }
-        return CompletableFuture.allOf(starting.toArray(CompletableFuture<?>[]::new));
+        return Futures.all(starting);
     }
 
     /**
@@ -209,9 +218,8 @@ final class TopicReading implements TopicConsumption {
     }
 
     private PartitionLoop loop(Partition partition) {
-        PartitionLoop.Listener listener =
-                new PartitionLoop.Listener(offset -> options.positions().moved(partition, offset), options.failures());
-        return new PartitionLoop(engine, plan, topic, workers, partition, listener);
+        LongConsumer moved = offset -> options.positions().moved(partition, offset);
+        return new PartitionLoop(engine, plan, topic, workers, partition, moved, options.failures());
     }
 
     private synchronized void start(PartitionLoop loop, long offset) {
@@ -239,15 +247,13 @@ final class TopicReading implements TopicConsumption {
             cancel(committer);
             all.addAll(ending.values());
             loops.forEach((partition, loop) -> {
-                options.positions()
-                        // the partition may be reassigned as soon as we leave the group, even while a handler is still
-                        // running
-                        .revoke(partition);
+                // the partition may be reassigned as soon as we leave the group, even while a handler is still running
+                options.positions().revoke(partition);
                 all.add(loop.stop());
             });
         }
         workers.drain().forEach(ReadBatch.Piece::release);
-        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        return Futures.all(all)
                 // the final commit also retries the offsets of commits that failed
                 .handle((nothing, failure) -> true)
                 .thenCompose(any -> options.positions().commit());

@@ -80,18 +80,8 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     }
 
     @Override
-    public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return member.deadLetter(stored(lease));
-    }
-
-    @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return member.deadLetter(stored(lease), reason);
-    }
-
-    @Override
-    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
-        return member.sendBack(stored(message), delay, attemptsMax);
     }
 
     @Override

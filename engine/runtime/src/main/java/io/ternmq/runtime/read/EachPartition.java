@@ -1,6 +1,7 @@
 package io.ternmq.runtime.read;
 
 import io.ternmq.Partition;
+import io.ternmq.runtime.message.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +17,10 @@ public final class EachPartition {
             Iterable<Partition> partitions, Function<Partition, CompletableFuture<T>> request) {
         Map<Partition, CompletableFuture<T>> futures = new HashMap<>();
         partitions.forEach(partition -> futures.put(partition, request.apply(partition)));
-        return CompletableFuture.allOf(futures.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(nothing -> {
-                    Map<Partition, T> results = new HashMap<>();
-                    futures.forEach((partition, response) -> results.put(partition, response.join()));
-                    return results;
-                });
+        return Futures.all(futures.values()).thenApply(nothing -> {
+            Map<Partition, T> results = new HashMap<>();
+            futures.forEach((partition, response) -> results.put(partition, response.join()));
+            return results;
+        });
     }
 }

@@ -5,6 +5,7 @@ import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -40,8 +41,7 @@ public final class LatestStart {
             return CompletableFuture.allOf();
         }
         LatestStart start = new LatestStart(engine, options.group(), peerStartGrace);
-        return CompletableFuture.allOf(
-                options.topics().keySet().stream().map(start::skipExisting).toArray(CompletableFuture<?>[]::new));
+        return Futures.all(options.topics().keySet().stream().map(start::skipExisting));
     }
 
     private CompletableFuture<Void> skipExisting(String topic) {

@@ -3,6 +3,7 @@ package io.ternmq.runtime.read;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
+import io.ternmq.runtime.message.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ public final class Positions {
                 all.add(commitUnlessStale(partition, offset));
             }
         });
-        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)).whenComplete((nothing, failure) -> {
+        return Futures.all(all).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 retryLater(offsets);
             }

@@ -22,6 +22,7 @@ import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.runtime.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,11 +59,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final HttpMembers members;
     private final MemoryAccount memory;
     private final AdminThreads threads = new AdminThreads("tern-admin");
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(4, work -> {
-        Thread thread = new Thread(work, "tern-store");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(4, DaemonThreads.named("tern-store"));
     private volatile long refreshedMs;
     private volatile boolean notifies;
 

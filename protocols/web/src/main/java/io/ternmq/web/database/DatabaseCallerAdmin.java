@@ -8,6 +8,7 @@ import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.SingleShardAdmin;
 import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
 import io.ternmq.node.account.DatabaseAccounts;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The admin interface of a database queue for one caller: the engine's admin plus users, alerts and the audit log. */
-final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
+final class DatabaseCallerAdmin extends SingleShardAdmin {
 
     private final Services services;
     private final ServerAdmin database;
@@ -40,6 +41,7 @@ final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
             @Nullable History history) {}
 
     DatabaseCallerAdmin(Services services, ServerAdmin database, AdminCaller caller) {
+        super(database.shards().get(0));
         this.services = services;
         this.database = database;
         this.caller = caller;
@@ -98,21 +100,5 @@ final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
             all.add(Capability.HISTORY);
         }
         return all;
-    }
-
-    @Override
-    public List<String> shards() {
-        return database.shards();
-    }
-
-    @Override
-    public AdminAreas shard(String broker) {
-        AdminAreas unused = database.shard(broker);
-        return this;
-    }
-
-    @Override
-    public List<String> missingShards() {
-        return List.of();
     }
 }

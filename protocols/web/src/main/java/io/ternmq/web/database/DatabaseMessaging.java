@@ -172,7 +172,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                         }
                         LeasedMessage lease = left.remove();
                         if (lease.message().attempt() > group.attempts()) { // its last lease has expired
-                            var unused = member.deadLetter(lease);
+                            var unused = member.deadLetter(lease, "");
                         } else {
                             String text = texts.format(leases.detach(lease));
                             messages.add(new Leased(
