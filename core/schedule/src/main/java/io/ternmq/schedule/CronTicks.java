@@ -21,12 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class CronTicks implements Ticks {
     private final CronExpression times;
     private final ZoneRules rules;
-    private final boolean hasEveryHour;
 
     private CronTicks(CronExpression cron, ZoneId zone) {
         this.times = cron;
         this.rules = zone.getRules();
-        this.hasEveryHour = cron.hasWildcardHour();
     }
 
     /** Throws {@link AdminException} if the expression is invalid in its dialect. */
@@ -50,7 +48,7 @@ final class CronTicks implements Ticks {
     @Override
     public long after(long timeMs) {
         Instant instant = Instant.ofEpochMilli(timeMs);
-        Instant next = hasEveryHour ? byRealTime(instant) : byTimeOfDay(instant);
+        Instant next = times.hasWildcardHour() ? byRealTime(instant) : byTimeOfDay(instant);
         return next == null ? NEVER : next.toEpochMilli();
     }
 
@@ -63,13 +61,13 @@ final class CronTicks implements Ticks {
         while (true) {
             ZoneOffset offset = rules.getOffset(from);
             ZoneOffsetTransition change = rules.nextTransition(from);
-            LocalDateTime local = after(LocalDateTime.ofInstant(from, offset));
+            LocalDateTime local = times.next(LocalDateTime.ofInstant(from, offset));
             Instant next = local == null ? null : local.toInstant(offset);
             if (next == null || change == null || next.isBefore(change.getInstant())) {
                 return next;
             }
             Instant changed = change.getInstant();
-            LocalDateTime first = after(change.getDateTimeAfter().minusSeconds(1));
+            LocalDateTime first = times.next(change.getDateTimeAfter().minusSeconds(1));
             if (first != null && first.equals(change.getDateTimeAfter())) {
                 return changed;
             }
@@ -85,7 +83,7 @@ final class CronTicks implements Ticks {
             from = last.getDateTimeBefore().minusSeconds(1);
         }
         while (true) {
-            LocalDateTime local = after(from);
+            LocalDateTime local = times.next(from);
             if (local == null) {
                 return null;
             }
@@ -103,10 +101,5 @@ final class CronTicks implements Ticks {
             return change.getInstant();
         }
         return local.toInstant(change == null ? rules.getOffset(local) : change.getOffsetBefore());
-    }
-
-    /** Returns the next match in local time. */
-    private @Nullable LocalDateTime after(LocalDateTime local) {
-        return times.next(local);
     }
 }

@@ -10,6 +10,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts a schedule to and from a string map, the form used for storage and on the wire. */
 final class ScheduleText {
@@ -112,11 +114,9 @@ final class ScheduleText {
                 return constant;
             }
         }
-        StringBuilder words = new StringBuilder();
-        for (E constant : type.getEnumConstants()) {
-            words.append(words.length() == 0 ? "" : ", ").append(label(constant));
-        }
-        throw invalidField(name + ": " + text, "one of " + words);
+        String labels =
+                Stream.of(type.getEnumConstants()).map(ScheduleText::label).collect(Collectors.joining(", "));
+        throw invalidField(name + ": " + text, "one of " + labels);
     }
 
     private static String label(Enum<?> constant) {

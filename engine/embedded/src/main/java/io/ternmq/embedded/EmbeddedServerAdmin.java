@@ -5,8 +5,6 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.DefinitionAdmin;
-import io.ternmq.admin.ForwardingAdmin;
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.SingleShardAdmin;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.Principal;

@@ -11,7 +11,6 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.DaemonThreads;
 import io.ternmq.runtime.EngineMQ;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionEnd;

@@ -157,10 +157,9 @@ class EmbeddedShardAccessTest {
     void whatTheShardCallsBackMustNotWaitForIt() throws Exception {
         shard.start();
         CompletableFuture<Boolean> onItsThread = new CompletableFuture<>();
-        access.submit(
-                StateCommands.readProgress(
-                        progress -> onItsThread.complete(access.mustNotWait()), new CommandFuture<>()),
-                onItsThread);
+        assertThat(access.submit(StateCommands.readProgress(
+                        progress -> onItsThread.complete(access.mustNotWait()), new CommandFuture<>())))
+                .isTrue();
         assertThat(onItsThread.get(30, TimeUnit.SECONDS)).isTrue();
         assertThat(access.mustNotWait()).isFalse();
     }

@@ -96,8 +96,6 @@ final class JdbcEngine implements Engine {
     private final LogTableReader log;
     private final LogPoller tail;
     private final Appender appender;
-    private final WaitingMessages waiting;
-    private final OutboxRelay outboxRelay;
     private final PreparedMessages prepared;
     private final JdbcSends sends;
     private final OffsetReads offsetReads;
@@ -146,8 +144,8 @@ final class JdbcEngine implements Engine {
         this.log = new LogTableReader(dialect);
         this.tail = new LogPoller(reading, log, jdbcTopics, this::schedule, nanoTime, settings.poll());
         this.appender = new Appender(appending, dialect, jdbcTopics, log, wakeups, tail::wake, nanoTime);
-        this.waiting = new WaitingMessages(appending, dialect);
-        this.outboxRelay = new OutboxRelay(
+        WaitingMessages waiting = new WaitingMessages(appending, dialect);
+        OutboxRelay outboxRelay = new OutboxRelay(
                 appending, dialect, databaseClock, tail::wake, this::schedule, nanoTime, settings.poll());
         DeduplicatedSends deduplicated =
                 new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, tail::wake);

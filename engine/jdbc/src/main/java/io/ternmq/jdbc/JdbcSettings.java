@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a database queue, from {@link io.ternmq.TernMQBuilder#set}.
@@ -47,10 +46,13 @@ record JdbcSettings(
         }
         return new JdbcSettings(
                 SchemaNames.checkedPrefix(settings.getOrDefault("prefix", "tern_")),
-                createsSchema(settings.getOrDefault("schema", "auto")),
+                oneOf("schema", settings.getOrDefault("schema", "auto"), "auto", "check")
+                        .equals("auto"),
                 partitions(settings.getOrDefault("partitions", "8")),
                 time(settings, "retention.time", "168h", Duration.ofMinutes(1), Duration.ofDays(3_653)),
-                Optional.ofNullable(settings.get("retention.method")).map(JdbcSettings::isTruncate),
+                Optional.ofNullable(settings.get("retention.method"))
+                        .map(method -> oneOf("retention.method", method, "delete", "truncate")
+                                .equals("truncate")),
                 time(settings, "poll", "200ms", Duration.ofMillis(5), Duration.ofMinutes(1)),
                 time(settings, "beat", "5s", Duration.ofSeconds(1), Duration.ofSeconds(5)),
                 true);
@@ -72,38 +74,19 @@ record JdbcSettings(
         return truncate.orElse(!dialect.isMySql());
     }
 
-    private static boolean isTruncate(String method) {
-        return switch (method) {
-            case "truncate" -> true;
-            case "delete" -> false;
-            default ->
-                throw new IllegalArgumentException("retention.method: '" + method + "' (expected: delete or truncate)");
-        };
-    }
-
-    private static boolean createsSchema(String value) {
-        return switch (value) {
-            case "auto" -> true;
-            case "check" -> false;
-            default -> throw new IllegalArgumentException("schema: '" + value + "' (expected: auto or check)");
-        };
+    private static String oneOf(String name, String value, String first, String second) {
+        if (!value.equals(first) && !value.equals(second)) {
+            throw new IllegalArgumentException(name + ": '" + value + "' (expected: " + first + " or " + second + ")");
+        }
+        return value;
     }
 
     private static int partitions(String value) {
-        try {
-            int number = Integer.parseInt(value);
-            if (number >= 1 && number <= PARTITIONS_MAX) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            throw wrongPartitions(value, e);
+        int number = value.matches("\\+?\\d{1,9}") ? Integer.parseInt(value) : 0;
+        if (number < 1 || number > PARTITIONS_MAX) {
+            throw new IllegalArgumentException("partitions: '" + value + "' (expected: 1 to " + PARTITIONS_MAX + ")");
         }
-        throw wrongPartitions(value, null);
-    }
-
-    private static IllegalArgumentException wrongPartitions(String value, @Nullable Throwable cause) {
-        return new IllegalArgumentException(
-                "partitions: '" + value + "' (expected: 1 to " + PARTITIONS_MAX + ")", cause);
+        return number;
     }
 
     private static Duration time(

@@ -7,6 +7,7 @@ import static org.springframework.transaction.support.TransactionSynchronization
 import io.ternmq.InvalidRequestException;
 import java.sql.Connection;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
@@ -28,7 +29,7 @@ final class SpringTransaction {
      *
      * @throws InvalidRequestException unless a transaction is open on the data source
      */
-    static <T> T with(DataSource source, TransactionBinding.ConnectionAction<T> connectionAction) {
+    static <T> T with(DataSource source, Function<Connection, T> action) {
         if (isSynchronizationActive() && !isActualTransactionActive()) {
             throw noTransaction();
         }
@@ -41,7 +42,7 @@ final class SpringTransaction {
             if (!DataSourceUtils.isConnectionTransactional(connection, source)) {
                 throw noTransaction();
             }
-            return connectionAction.apply(connection);
+            return action.apply(connection);
         } finally {
             DataSourceUtils.releaseConnection(connection, source);
         }

@@ -5,6 +5,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /** Resolves the connection of the transaction that a caller wants to join. */
@@ -14,19 +15,9 @@ final class TransactionBinding {
 
     private TransactionBinding() {}
 
-    /**
-     * An action on the joined connection.
-     *
-     * @param <T> the result type
-     */
-    @FunctionalInterface
-    interface ConnectionAction<T> {
-        T apply(Connection connection);
-    }
-
-    static <T> T with(Object resource, ConnectionAction<T> connectionAction) {
+    static <T> T with(Object resource, Function<Connection, T> action) {
         if (resource instanceof Connection connection) {
-            return connectionAction.apply(checked(connection));
+            return action.apply(checked(connection));
         }
         if (resource instanceof DataSource source) {
             if (!hasSpring()) {
@@ -34,7 +25,7 @@ final class TransactionBinding {
                         "joining a DataSource without Spring, which tracks the current transaction (expected: "
                                 + "spring-jdbc on the class path, or the Connection itself)");
             }
-            return SpringTransaction.with(source, connection -> connectionAction.apply(checked(connection)));
+            return SpringTransaction.with(source, connection -> action.apply(checked(connection)));
         }
         throw new UnsupportedException("joining a " + resource.getClass().getName()
                 + " (expected: a java.sql.Connection or a javax.sql.DataSource)");

@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.MySqlDialect;
+import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.state.Entry;
+import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.SharedState;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,54 +31,52 @@ class SharedStateTest {
 
     @ParameterizedTest
     @EnumSource(DatabaseKind.class)
-    void entriesAreComparedAndSetAndLeasesHaveOneHolder(DatabaseKind kind) {
+    void entriesAreComparedAndSetAndLeasesHaveOneHolder(DatabaseKind kind) throws SQLException {
         try (DatabaseTools first = open(kind);
-                DatabaseTools second = open(kind)) {
+                DatabaseTools second = open(kind);
+                Connection connection = DatabaseServer.shared(kind).connect()) {
             SharedState one = JdbcProvider.state(first.engine());
             SharedState other = JdbcProvider.state(second.engine());
-            comparesAndSets(one, other);
+            Dialect dialect = kind.isPostgres() ? new PostgresDialect("state_", 3) : new MySqlDialect("state_", 3);
+            comparesAndSets(new EntryRows(dialect), connection, other);
             listsByBytes(one);
             losesNoUpdate(one, other);
             elects(one, other);
         }
     }
 
-    private static void comparesAndSets(SharedState one, SharedState other) {
+    private static void comparesAndSets(EntryRows rows, Connection connection, SharedState other) throws SQLException {
         String text = "tern_ $now '\0\\ \uD83D\uDC26";
-        assertThat(one.stamp("cas")).isZero();
-        assertThat(one.put("cas", "a", text, Entry.ABSENT)).isTrue();
-        assertThat(other.put("cas", "a", "late", Entry.ABSENT)).isFalse();
-        Entry stored = other.get("cas", "a").orElseThrow();
+        assertThat(other.stamp("cas")).isZero();
+        assertThat(rows.put(connection, "cas", new Entry("a", text, 1), Entry.ABSENT))
+                .isTrue();
+        assertThat(rows.put(connection, "cas", new Entry("a", "late", 2), Entry.ABSENT))
+                .isFalse();
+        assertThat(other.list("cas", "", 9)).containsExactly(new Entry("a", text, 1));
         long stamp = other.stamp("cas");
-        assertThat(stored.value()).isEqualTo(text);
 
-        assertThat(one.put("cas", "a", text, stored.version())).isTrue();
+        assertThat(rows.put(connection, "cas", new Entry("a", text, 3), 1)).isTrue();
         assertThat(other.stamp("cas")).isNotEqualTo(stamp);
-        assertThat(other.put("cas", "a", "stale", stored.version())).isFalse();
-        assertThat(other.delete("cas", "a", stored.version())).isFalse();
-        assertThat(other.delete("cas", "a", other.version("cas", "a"))).isTrue();
-        assertThat(one.get("cas", "a")).isEmpty();
-        assertThatThrownBy(() -> one.put("cas", "n".repeat(513), "", Entry.ABSENT))
+        assertThat(rows.put(connection, "cas", new Entry("a", "stale", 4), 1)).isFalse();
+        assertThat(rows.delete(connection, "cas", "a", 1)).isFalse();
+        assertThat(rows.delete(connection, "cas", "a", 3)).isTrue();
+        assertThat(rows.get(connection, "cas", "a")).isEmpty();
+        assertThatThrownBy(() -> other.update("cas", "n".repeat(513), none -> Optional.of("")))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("512 bytes");
     }
 
     private static void listsByBytes(SharedState state) {
-        List.of("b", "é", "B", "a ", "a")
-                .forEach(name ->
-                        assertThat(state.put("list", name, "", Entry.ABSENT)).isTrue());
+        List.of("b", "é", "B", "a ", "a").forEach(name -> state.update("list", name, none -> Optional.of("")));
         assertThat(state.list("list", "", 9)).extracting(Entry::name).containsExactly("B", "a", "a ", "b", "é");
         assertThat(state.list("list", "a", 1)).extracting(Entry::name).containsExactly("a ");
-        assertThat(state.listBackwards("list", "", 2)).extracting(Entry::name).containsExactly("é", "b");
-        assertThat(state.listBackwards("list", "a", 9)).extracting(Entry::name).containsExactly("B");
-        assertThat(state.deleteBefore("list", "b")).isEqualTo(3);
     }
 
     private static void losesNoUpdate(SharedState one, SharedState other) {
         CompletableFuture<Void> racing = CompletableFuture.runAsync(() -> count(other));
         count(one);
         racing.join();
-        assertThat(one.get("count", "n").orElseThrow().value()).hasSize(40);
+        assertThat(one.list("count", "", 1).get(0).value()).hasSize(40);
     }
 
     private static void count(SharedState state) {

@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -493,10 +492,8 @@ final class GroupTopic {
         synchronized (this) {
             waiting = new ArrayList<>(pendingReceives);
             pendingReceives.clear();
-            for (Iterator<OwnedPartition> each = owned.values().iterator(); each.hasNext(); ) {
-                context.tail().remove(each.next());
-                each.remove();
-            }
+            owned.values().forEach(context.tail()::remove);
+            owned.clear();
         }
         waiting.forEach(each -> each.result().complete(List.of()));
         lanes.close();

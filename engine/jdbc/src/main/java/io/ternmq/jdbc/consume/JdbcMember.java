@@ -77,7 +77,7 @@ final class JdbcMember implements GroupMember {
                 request, filter, terms.ordered() || failed.current(group).isOrdered());
     }
 
-    private MemberLeases topicOf(LeasedMessage lease) {
+    private MemberLeases leasesOf(LeasedMessage lease) {
         return lease.handle() instanceof LaneLeases.LaneLease ofLane
                 ? ofLane.from()
                 : ((JdbcLeaseHandle) lease.handle()).from().leases();
@@ -85,29 +85,29 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return topicOf(lease).ack(lease);
+        return leasesOf(lease).ack(lease);
     }
 
     @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
-        return topicOf(lease).extend(lease, invisible);
+        return leasesOf(lease).extend(lease, invisible);
     }
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
         return failed.isExhausted(lease.message(), group, attemptsMax)
                 ? deadLetter(lease, "")
-                : topicOf(lease).retry(lease, delay);
+                : leasesOf(lease).retry(lease, delay);
     }
 
     @Override
     public CompletableFuture<Void> release(LeasedMessage lease) {
-        return topicOf(lease).release(lease);
+        return leasesOf(lease).release(lease);
     }
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return topicOf(lease)
+        return leasesOf(lease)
                 .check(lease)
                 .thenCompose(held -> failed.deadLetter(lease.message(), group, reason))
                 .thenCompose(deadLettered -> ack(lease));

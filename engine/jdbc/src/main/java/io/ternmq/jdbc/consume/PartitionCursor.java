@@ -87,7 +87,6 @@ final class PartitionCursor {
     /**
      * Resumes from a checkpoint.
      *
-     * @param claim the stored checkpoint
      * @param begin the partition's first offset
      * @param end the partition's end offset, exclusive
      * @param checkpointMs when the checkpoint was written

@@ -63,13 +63,6 @@ public final class EntryRows {
         return forSpace(space).query(connection, select, EntryRows::entry, space, after);
     }
 
-    public List<Entry> listBackwards(Connection connection, String space, String before, int countMax)
-            throws SQLException {
-        String select =
-                SELECT + " AND name " + (before.isEmpty() ? ">" : "<") + " ? ORDER BY name DESC LIMIT " + countMax;
-        return forSpace(space).query(connection, select, EntryRows::entry, space, before);
-    }
-
     public long stamp(Connection connection, String space) throws SQLException {
         String select = "SELECT coalesce(sum(version), 0) FROM tern_entry WHERE space = ?";
         return forSpace(space)
@@ -77,7 +70,11 @@ public final class EntryRows {
                 .get(0);
     }
 
-    /** Stores an entry if the stored one has the expected version. Repeating the call has the same result. */
+    /**
+     * Stores an entry if the stored one has the expected version. Repeating the call has the same result.
+     *
+     * @param expected {@link Entry#ABSENT} to create the entry
+     */
     public boolean put(Connection connection, String space, Entry entry, long expected) throws SQLException {
         dialect.requireVersion3(space);
         checkName("space", space, SPACE_BYTES_MAX);
@@ -127,10 +124,6 @@ public final class EntryRows {
     public boolean delete(Connection connection, String space, String name, long expected) throws SQLException {
         String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ? AND version = ?";
         return forSpace(space).update(connection, delete, space, name, expected) == 1;
-    }
-
-    public int deleteBefore(Connection connection, String space, String name) throws SQLException {
-        return forSpace(space).update(connection, "DELETE FROM tern_entry WHERE space = ? AND name < ?", space, name);
     }
 
     public Optional<String> update(

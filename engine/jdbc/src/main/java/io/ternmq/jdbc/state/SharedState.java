@@ -31,52 +31,14 @@ public final class SharedState {
         this.process = process;
     }
 
-    /** Returns an entry; empty if it does not exist. */
-    public Optional<Entry> get(String space, String name) {
-        return call(space, connection -> rows.get(connection, space, name));
-    }
-
-    /** Returns an entry's version without reading its value, or {@link Entry#ABSENT}. */
-    public long version(String space, String name) {
-        return call(space, connection -> rows.version(connection, space, name));
-    }
-
     /** Lists the entries after a name, in the byte order of their names. An empty name starts at the first entry. */
     public List<Entry> list(String space, String after, int countMax) {
         return call(space, connection -> rows.list(connection, space, after, countMax));
     }
 
-    /** Lists the entries before a name, in descending order. An empty name starts at the last entry. */
-    public List<Entry> listBackwards(String space, String before, int countMax) {
-        return call(space, connection -> rows.listBackwards(connection, space, before, countMax));
-    }
-
     /** Returns a number that changes whenever an entry of the space changes; 0 if the space is empty. */
     public long stamp(String space) {
         return call(space, connection -> rows.stamp(connection, space));
-    }
-
-    /**
-     * Stores a value if the entry has the expected version. Returns whether it was stored.
-     *
-     * @param space up to 64 bytes
-     * @param name up to 512 bytes
-     * @param value up to 4 MiB
-     * @param expected {@link Entry#ABSENT} to create the entry
-     */
-    public boolean put(String space, String name, String value, long expected) {
-        Entry entry = new Entry(name, value, Entry.newVersion());
-        return call(space, connection -> rows.put(connection, space, entry, expected));
-    }
-
-    /** Deletes an entry if it has the expected version. Returns whether it was deleted. */
-    public boolean delete(String space, String name, long expected) {
-        return call(space, connection -> rows.delete(connection, space, name, expected));
-    }
-
-    /** Deletes the entries that sort before a name, and returns their number. */
-    public int deleteBefore(String space, String name) {
-        return call(space, connection -> rows.deleteBefore(connection, space, name));
     }
 
     /**

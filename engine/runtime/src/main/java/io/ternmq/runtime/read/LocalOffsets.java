@@ -18,20 +18,15 @@ final class LocalOffsets implements ConsumerOffsetStore {
     private final @Nullable OffsetsFile file;
     private final Map<String, Long> offsets = new ConcurrentHashMap<>();
 
-    LocalOffsets(Engine engine) {
-        this.engine = engine;
-        this.file = null;
-    }
-
     /**
      * @throws UncheckedIOException if the file cannot be read
      * @throws IllegalArgumentException if the file is malformed
      */
-    LocalOffsets(Engine engine, OffsetsFile file) {
+    LocalOffsets(Engine engine, @Nullable OffsetsFile file) {
         this.engine = engine;
         this.file = file;
         try {
-            offsets.putAll(file.read());
+            offsets.putAll(file == null ? Map.of() : file.read());
         } catch (IOException e) {
             throw new UncheckedIOException("the offsets in " + file + " could not be read", e);
         }

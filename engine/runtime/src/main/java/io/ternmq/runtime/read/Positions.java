@@ -73,7 +73,7 @@ public final class Positions {
 
     /** Stores offsets in memory only. */
     public static Positions inMemory(Engine engine, Start start) {
-        return new Positions(engine, new LocalOffsets(engine), false, start);
+        return new Positions(engine, new LocalOffsets(engine, null), false, start);
     }
 
     /**

@@ -28,6 +28,8 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -84,7 +86,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     @Override
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         caller.principal().requireSend(send.topic());
-        EngineFailures.respond(CompletableFuture.completedFuture(send).thenCompose(sends::send), caller, callback);
+        EngineFailures.respond(Futures.of(() -> sends.send(send)), caller, callback);
     }
 
     @Override
@@ -237,7 +239,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     }
 
     private static Settled tooLate(Throwable failure) {
-        if (EngineFailures.cause(failure) instanceof LeaseLostException) {
+        if (Awaiting.cause(failure) instanceof LeaseLostException) {
             return new Settled(LeaseStatus.TOO_LATE, "", 0);
         }
         throw EngineFailures.of(failure);

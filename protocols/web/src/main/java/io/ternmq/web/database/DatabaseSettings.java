@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatabaseSettings implements SettingStore {
 
-    /** The users and tokens together must fit into an entry, which holds 1 MiB. */
+    /** The users and tokens together are one entry, which every server reads after each change. */
     private static final int ACCOUNT_BYTES_MAX = 1_000_000;
 
     private static final String SPACE = "server";

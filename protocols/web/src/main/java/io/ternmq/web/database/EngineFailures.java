@@ -10,6 +10,7 @@ import io.ternmq.node.Caller;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.runtime.message.Awaiting;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -23,12 +24,8 @@ final class EngineFailures {
 
     private EngineFailures() {}
 
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     static RejectedException of(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = Awaiting.cause(failure);
         return cause instanceof RejectedException rejection
                 ? rejection
                 : new RejectedException(code(cause), String.valueOf(cause.getMessage()));
