@@ -20,31 +20,31 @@ final class ActiveSchedule {
      */
     private static final long CLOCK_BACK_MS_MAX = 3_600_000;
 
-    private final ScheduleDefinition scheduleDefinition;
+    private final ScheduleDefinition definition;
     private final Ticks ticks;
-    private ScheduleProgress scheduleProgress;
+    private ScheduleProgress progress;
     private ScheduleStore.Stored stored;
     private long dueMs;
     private boolean catchingUp;
     private @Nullable String waiting;
 
-    ActiveSchedule(ScheduleDefinition scheduleDefinition, Ticks ticks, ScheduleStore.Stored stored, long nowMs) {
-        this.scheduleDefinition = scheduleDefinition;
+    ActiveSchedule(ScheduleDefinition definition, Ticks ticks, ScheduleStore.Stored stored, long nowMs) {
+        this.definition = definition;
         this.ticks = ticks;
         this.stored = stored;
-        this.scheduleProgress = ScheduleProgress.parse(stored.progress());
-        if (scheduleProgress.doneMs() > nowMs + CLOCK_BACK_MS_MAX) {
-            scheduleProgress = new ScheduleProgress(nowMs, scheduleProgress.sent(), scheduleProgress.last());
+        this.progress = ScheduleProgress.parse(stored.progress());
+        if (progress.doneMs() > nowMs + CLOCK_BACK_MS_MAX) {
+            progress = new ScheduleProgress(nowMs, progress.sent(), progress.last());
         }
         planNext();
     }
 
     ScheduleDefinition schedule() {
-        return scheduleDefinition;
+        return definition;
     }
 
     ScheduleProgress progress() {
-        return scheduleProgress;
+        return progress;
     }
 
     ScheduleStore.Stored stored() {
@@ -58,7 +58,7 @@ final class ActiveSchedule {
 
     /** Returns the tick to send now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
     long tick(long nowMs) {
-        long first = ticks.after(scheduleProgress.doneMs());
+        long first = ticks.after(progress.doneMs());
         if (first >= nowMs - LATE_MS) {
             catchingUp = false;
         } else if (!catchingUp) {
@@ -73,13 +73,12 @@ final class ActiveSchedule {
 
     private long afterOutage(long nowMs) {
         long recent = ticks.after(nowMs - LATE_MS - 1);
-        return switch (scheduleDefinition.missed()) {
+        return switch (definition.missed()) {
             case NONE -> recent;
-            case LATEST ->
-                recent <= nowMs ? recent : PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, 1);
+            case LATEST -> recent <= nowMs ? recent : PastTicks.firstOfLatest(ticks, progress.doneMs(), nowMs, 1);
             case ALL -> {
                 catchingUp = true;
-                yield PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, CATCH_UP_MAX);
+                yield PastTicks.firstOfLatest(ticks, progress.doneMs(), nowMs, CATCH_UP_MAX);
             }
         };
     }
@@ -90,7 +89,7 @@ final class ActiveSchedule {
 
     /** Applies progress that has been stored. */
     void onStored(ScheduleProgress next) {
-        scheduleProgress = next;
+        progress = next;
         stored = storedWith(next);
         waiting = null;
         planNext();
@@ -103,15 +102,13 @@ final class ActiveSchedule {
     }
 
     private void planNext() {
-        dueMs = scheduleDefinition.paused() ? Ticks.NEVER : ticks.after(scheduleProgress.doneMs());
+        dueMs = definition.paused() ? Ticks.NEVER : ticks.after(progress.doneMs());
     }
 
     ScheduleAdmin.Status view(long nowMs) {
-        List<Instant> next = scheduleDefinition.paused()
-                ? List.of()
-                : next(ticks, Math.max(nowMs, scheduleProgress.doneMs()), NEXT_SHOWN);
-        return new ScheduleAdmin.Status(
-                scheduleDefinition.schedule(true), next, scheduleProgress.sent(), scheduleProgress.last(), waiting);
+        List<Instant> next =
+                definition.paused() ? List.of() : next(ticks, Math.max(nowMs, progress.doneMs()), NEXT_SHOWN);
+        return new ScheduleAdmin.Status(definition.schedule(true), next, progress.sent(), progress.last(), waiting);
     }
 
     static List<Instant> next(Ticks ticks, long nowMs, int count) {

@@ -28,25 +28,25 @@ final class ScheduleText {
     private ScheduleText() {}
 
     /** Returns the schedule's fields, without its name. */
-    static Map<String, String> fields(ScheduleDefinition scheduleDefinition) {
+    static Map<String, String> fields(ScheduleDefinition definition) {
         Map<String, String> fields = new LinkedHashMap<>();
-        if (scheduleDefinition.timing() instanceof Cron cron) {
+        if (definition.timing() instanceof Cron cron) {
             fields.put("cron", cron.expression());
             fields.put("form", label(cron.form()));
             fields.put("timeZone", cron.zone().getId());
-        } else if (scheduleDefinition.timing() instanceof Interval interval) {
+        } else if (definition.timing() instanceof Interval interval) {
             fields.put("everyMs", Long.toString(interval.everyMs()));
             fields.put("startMs", Long.toString(interval.startMs()));
         }
-        fields.put("missed", label(scheduleDefinition.missed()));
-        if (scheduleDefinition.paused()) {
+        fields.put("missed", label(definition.missed()));
+        if (definition.paused()) {
             fields.put("paused", "true");
         }
-        fields.put("topic", scheduleDefinition.topic());
-        if (scheduleDefinition.body().length > 0) {
-            fields.put("body", Base64.getEncoder().encodeToString(scheduleDefinition.body()));
+        fields.put("topic", definition.topic());
+        if (definition.body().length > 0) {
+            fields.put("body", Base64.getEncoder().encodeToString(definition.body()));
         }
-        scheduleDefinition.properties().forEach((name, value) -> fields.put(PROPERTY_PREFIX + name, value));
+        definition.properties().forEach((name, value) -> fields.put(PROPERTY_PREFIX + name, value));
         return fields;
     }
 

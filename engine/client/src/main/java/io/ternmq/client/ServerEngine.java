@@ -79,9 +79,9 @@ final class ServerEngine implements Engine {
     private final long timeoutMs;
     private final ServerList serverList;
     private final Connections connections;
-    private final RouteCache routeCache;
-    private final ClientRegistration clientRegistration;
-    private final OffsetResetListeners offsetResetListeners;
+    private final RouteCache routes;
+    private final ClientRegistration registration;
+    private final OffsetResetListeners resetListeners;
     private final SendClient sendClient;
     private final EndTransactionClient endTransactionClient;
     private final Replies replies;
@@ -93,7 +93,7 @@ final class ServerEngine implements Engine {
     private final KnownServers servers;
     private final CallbackThread callbacks = new CallbackThread("tern-callbacks");
     private final String transactionGroup;
-    private @Nullable TransactionCheckResponder transactionCheckResponder;
+    private @Nullable TransactionCheckResponder checkResponder;
 
     ServerEngine(
             ServerList nameServers,
@@ -112,34 +112,33 @@ final class ServerEngine implements Engine {
                 nanoClock);
         this.serverList = nameServers;
         NameServers names = new NameServers(connections, nameServers);
-        this.routeCache = new RouteCache(names, connections, nanoClock, timeoutMs);
+        this.routes = new RouteCache(names, connections, nanoClock, timeoutMs);
         String clientId = options.instance().isEmpty() ? ClientIds.next() : options.instance();
-        this.clientRegistration = new ClientRegistration(
-                new ClientRegistration.Parts(clientId, connections, routeCache, clock, timeoutMs));
-        this.offsetResetListeners = new OffsetResetListeners(connections);
+        this.registration =
+                new ClientRegistration(new ClientRegistration.Parts(clientId, connections, routes, clock, timeoutMs));
+        this.resetListeners = new OffsetResetListeners(connections);
         this.sendClient = new SendClient(
-                new SendContext(settings.producerGroup(), timeoutMs, routeCache),
+                new SendContext(settings.producerGroup(), timeoutMs, routes),
                 new Bodies(settings.compressionThreshold()),
                 clock,
                 callbacks::executeAll);
-        this.endTransactionClient = new EndTransactionClient(routeCache, timeoutMs);
+        this.endTransactionClient = new EndTransactionClient(routes, timeoutMs);
         this.replies = new Replies(new Replies.Parts(
-                sendClient, clientRegistration, connections, routeCache, clock, settings.producerGroup(), timeoutMs));
-        this.recallClient = new RecallClient(routeCache, settings.producerGroup(), timeoutMs);
-        this.pullClient = new PullClient(routeCache, clock, nanoClock, timeoutMs);
-        this.offsetClient = new OffsetClient(routeCache, timeoutMs);
-        this.lags = new Lags(routeCache, offsetClient, pullClient, clock, timeoutMs);
-        this.admin = new RemotingAdmin(names, connections, routeCache, offsetClient, timeoutMs);
+                sendClient, registration, connections, routes, clock, settings.producerGroup(), timeoutMs));
+        this.recallClient = new RecallClient(routes, settings.producerGroup(), timeoutMs);
+        this.pullClient = new PullClient(routes, clock, nanoClock, timeoutMs);
+        this.offsetClient = new OffsetClient(routes, timeoutMs);
+        this.lags = new Lags(routes, offsetClient, pullClient, clock, timeoutMs);
+        this.admin = new RemotingAdmin(names, connections, routes, offsetClient, timeoutMs);
         this.servers = new KnownServers(timeoutMs);
     }
 
     /** Enables transaction checks for the producer group. Must be called before any other operation. */
     void enableTransactionChecks(
             String producerGroup, Predicate<StoredMessage> isOpen, Function<StoredMessage, Decision> checker) {
-        transactionCheckResponder =
+        checkResponder =
                 new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
-        CompletableFuture<Void> unused =
-                clientRegistration.joinProducers(producerGroup); // the heartbeat retries on failure
+        CompletableFuture<Void> unused = registration.joinProducers(producerGroup); // the heartbeat retries on failure
     }
 
     @Override
@@ -175,7 +174,7 @@ final class ServerEngine implements Engine {
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
         try {
-            return routeCache.writable(topic);
+            return routes.writable(topic);
         } catch (TernMQException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -183,7 +182,7 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return guarded(() -> routeCache.readable(topic));
+        return guarded(() -> routes.readable(topic));
     }
 
     @Override
@@ -215,7 +214,7 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
-        return guarded(() -> clientRegistration
+        return guarded(() -> registration
                 .joinProducers(transactionGroup)
                 .thenCompose(joined -> sendClient.prepare(partition, message, transactionGroup))
                 .thenApply(endTransactionClient::halfMessage));
@@ -254,13 +253,13 @@ final class ServerEngine implements Engine {
     @Override
     public CompletableFuture<GroupMember> join(MemberOptions context, Runnable events) {
         PopClient popClient =
-                new PopClient(new PopContext(context, routeCache, connections, servers, clock, nanoClock, timeoutMs));
-        return guarded(() -> clientRegistration
+                new PopClient(new PopContext(context, routes, connections, servers, clock, nanoClock, timeoutMs));
+        return guarded(() -> registration
                 .join(context, events)
                 .thenCompose(membership -> LatestStart.skipExisting(this, context, PEER_START_GRACE)
                         .thenCompose(begun -> popClient.enterLane())
                         .<GroupMember>thenApply(entered -> new ServerGroupMember(
-                                clientRegistration.clientId(), context, membership, popClient, offsetResetListeners))
+                                registration.clientId(), context, membership, popClient, resetListeners))
                         .whenComplete((member, failure) -> {
                             if (failure != null) {
                                 CompletableFuture<Void> unused = membership.leave();
@@ -320,9 +319,9 @@ final class ServerEngine implements Engine {
 
     @Override
     public void close() {
-        clientRegistration.close();
+        registration.close();
         replies.close();
-        TransactionCheckResponder checks = transactionCheckResponder;
+        TransactionCheckResponder checks = checkResponder;
         if (checks != null) {
             checks.close();
         }

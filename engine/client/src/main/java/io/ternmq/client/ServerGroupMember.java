@@ -24,7 +24,7 @@ final class ServerGroupMember implements GroupMember {
     private final MemberOptions context;
     private final ClientRegistration.Membership membership;
     private final PopClient popClient;
-    private final OffsetResetListeners offsetResetListeners;
+    private final OffsetResetListeners resetListeners;
     private final Queue<Runnable> unsubscribers = new ConcurrentLinkedQueue<>();
 
     ServerGroupMember(
@@ -32,12 +32,12 @@ final class ServerGroupMember implements GroupMember {
             MemberOptions context,
             ClientRegistration.Membership membership,
             PopClient popClient,
-            OffsetResetListeners offsetResetListeners) {
+            OffsetResetListeners resetListeners) {
         this.name = name;
         this.context = context;
         this.membership = membership;
         this.popClient = popClient;
-        this.offsetResetListeners = offsetResetListeners;
+        this.resetListeners = resetListeners;
     }
 
     @Override
@@ -110,7 +110,7 @@ final class ServerGroupMember implements GroupMember {
     @Override
     public void onReset(Consumer<Map<Partition, Long>> listener) {
         if (context.mode() == MemberOptions.Mode.PARTITIONED) {
-            unsubscribers.add(offsetResetListeners.listen(context.group(), listener));
+            unsubscribers.add(resetListeners.listen(context.group(), listener));
         }
     }
 

@@ -72,8 +72,8 @@ final class EmbeddedEngine implements Engine {
     private final EmbeddedGroupMembers members;
     private final EmbeddedMessageDecoder decoder = new EmbeddedMessageDecoder(EmbeddedTopics.BROKER);
     private final AtomicInteger memberNumber = new AtomicInteger();
-    private final EmbeddedTopics embeddedTopics;
-    private final EmbeddedClient embeddedClient;
+    private final EmbeddedTopics topics;
+    private final EmbeddedClient client;
     private final ConsumeService consumeService;
     private final Offsets offsets;
     private final EmbeddedStatus status;
@@ -97,17 +97,17 @@ final class EmbeddedEngine implements Engine {
         this.callbacks = access::callBack;
         this.time = time;
         this.options = options;
-        this.embeddedTopics = new EmbeddedTopics(access, settings.partitions(), creationThread);
-        this.embeddedClient = new EmbeddedClient(options.instance(), access, time, replies);
-        this.sends = new Sends(access.shard(), embeddedClient);
+        this.topics = new EmbeddedTopics(access, settings.partitions(), creationThread);
+        this.client = new EmbeddedClient(options.instance(), access, time, replies);
+        this.sends = new Sends(access.shard(), client);
         Broker broker = new Broker(access.shard(), new Membership(time), replies, time.clock(), readers);
         this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
         this.members = new EmbeddedGroupMembers(broker.membership().pollers());
         this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings);
         this.offsets = consumeService.offsets();
-        this.status = new EmbeddedStatus(access, embeddedClient, node, isDiskFull);
+        this.status = new EmbeddedStatus(access, client, node, isDiskFull);
         this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
-        this.reads = new Reads(access, consumeService, embeddedClient, decoder);
+        this.reads = new Reads(access, consumeService, client, decoder);
         this.requests = new Requests(time);
         this.transactions = new EmbeddedTransactions(access, sends, readers, decoder, options);
         access.shard().start();
@@ -162,12 +162,12 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return embeddedTopics.writable(topic);
+        return topics.writable(topic);
     }
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return AsyncCalls.of(() -> CompletableFuture.completedFuture(embeddedTopics.readable(topic)));
+        return AsyncCalls.of(() -> CompletableFuture.completedFuture(topics.readable(topic)));
     }
 
     @Override
@@ -225,7 +225,7 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return AsyncCalls.of(() -> {
             RecallFuture result = new RecallFuture();
-            recallService.recall(embeddedClient, RecallHandles.parse(topic, handle), result);
+            recallService.recall(client, RecallHandles.parse(topic, handle), result);
             return result;
         });
     }
@@ -248,10 +248,10 @@ final class EmbeddedEngine implements Engine {
         EmbeddedMember member = new EmbeddedMember(
                 instance + '-' + memberNumber.incrementAndGet(),
                 terms,
-                new EmbeddedMember.Dependencies(access, consumeService, embeddedClient, members, decoder));
+                new EmbeddedMember.Dependencies(access, consumeService, client, members, decoder));
         List<CompletableFuture<?>> creations = new ArrayList<>();
-        creations.add(embeddedTopics.getOrCreateGroup(terms.group()));
-        terms.topics().keySet().forEach(topic -> creations.add(embeddedTopics.getOrCreate(topic)));
+        creations.add(topics.getOrCreateGroup(terms.group()));
+        terms.topics().keySet().forEach(topic -> creations.add(topics.getOrCreate(topic)));
         return Futures.all(creations)
                 .thenCompose(created -> LatestStart.skipExisting(this, terms, Duration.ZERO))
                 .thenApply(begun -> {
@@ -268,7 +268,7 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return AsyncCalls.of(() -> {
-            Offsets.Range range = offsets.range(embeddedClient, partition.topic(), partition.id());
+            Offsets.Range range = offsets.range(client, partition.topic(), partition.id());
             return CompletableFuture.completedFuture(new OffsetRange(range.begin(), range.end()));
         });
     }
@@ -276,24 +276,23 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant at) {
         long timeMs = EpochMillis.ms(at);
-        return AsyncCalls.call(
-                result -> offsets.ofTime(embeddedClient, partition.topic(), partition.id(), timeMs, result));
+        return AsyncCalls.call(result -> offsets.ofTime(client, partition.topic(), partition.id(), timeMs, result));
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return AsyncCalls.<Long>call(
-                        result -> offsets.committed(embeddedClient, group, partition.topic(), partition.id(), result))
+                        result -> offsets.committed(client, group, partition.topic(), partition.id(), result))
                 .thenApply(offset -> offset == Offsets.NONE ? OptionalLong.empty() : OptionalLong.of(offset));
     }
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> next) {
         List<CompletableFuture<?>> all = new ArrayList<>();
-        all.add(embeddedTopics.getOrCreateGroup(group));
+        all.add(topics.getOrCreateGroup(group));
         next.forEach((partition, offset) -> {
             var committed = new CommittedOffset(group, partition.topic(), partition.id(), offset);
-            all.add(AsyncCalls.<CommittedOffset>call(result -> offsets.commit(embeddedClient, committed, result)));
+            all.add(AsyncCalls.<CommittedOffset>call(result -> offsets.commit(client, committed, result)));
         });
         return Futures.all(all);
     }

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 final class EmbeddedMember implements GroupMember {
 
     private final String name;
-    private final MemberOptions terms;
+    private final MemberOptions options;
     private final Dependencies dependencies;
 
     private final Map<String, TopicSubscription> subscriptions = new HashMap<>();
@@ -49,12 +49,12 @@ final class EmbeddedMember implements GroupMember {
             EmbeddedMessageDecoder decoder) {}
 
     /** @throws InvalidRequestException if a filter is invalid */
-    EmbeddedMember(String name, MemberOptions terms, Dependencies dependencies) {
+    EmbeddedMember(String name, MemberOptions options, Dependencies dependencies) {
         this.name = name;
-        this.terms = terms;
+        this.options = options;
         this.dependencies = dependencies;
 
-        terms.topics().forEach((topic, filter) -> subscriptions.put(topic, Filters.subscription(topic, filter)));
+        options.topics().forEach((topic, filter) -> subscriptions.put(topic, Filters.subscription(topic, filter)));
     }
 
     /**
@@ -65,13 +65,13 @@ final class EmbeddedMember implements GroupMember {
      * @throws InvalidRequestException if the other member has a different filter
      */
     void requireSameFilters(EmbeddedMember other) {
-        if (!terms.lane().equals(other.terms.lane())) {
+        if (!options.lane().equals(other.options.lane())) {
             return;
         }
         subscriptions.forEach((topic, filter) -> {
             TopicSubscription others = other.subscriptions.get(topic);
             if (others != null && !isSame(filter, others)) {
-                throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + terms.group() + "': "
+                throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + options.group() + "': "
                         + filter.expression() + " (expected: " + others.expression()
                         + ", like the group's other consumers; use one group per filter, or one consumer whose "
                         + "filter covers both)");
@@ -92,23 +92,23 @@ final class EmbeddedMember implements GroupMember {
 
     @Override
     public List<String> members() {
-        return dependencies.members().of(terms.group());
+        return dependencies.members().of(options.group());
     }
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
         return AsyncCalls.of(() -> {
             if (closed) {
-                throw new ClosedException("the member of '" + terms.group() + "' has left");
+                throw new ClosedException("the member of '" + options.group() + "' has left");
             }
             PendingReceive pending = new PendingReceive(request.invisible());
             dependencies.access().limit(pending.result(), List.of(), request.waitAtMost());
-            Receive receive = Receive.of(Profile.EMBEDDED, terms.group(), subscriptionTo(request.topic()))
+            Receive receive = Receive.of(Profile.EMBEDDED, options.group(), subscriptionTo(request.topic()))
                     .count(request.countMax())
                     .leaseMs(request.invisible().toMillis())
                     .waitMs(request.waitAtMost().toMillis())
-                    .ordered(terms.ordered())
-                    .lane(terms.lane().orElse(""), name);
+                    .ordered(options.ordered())
+                    .lane(options.lane().orElse(""), name);
             dependencies.receiving().receive(dependencies.application(), receive.toRequest(false, true), pending);
             return pending.result();
         });
@@ -137,7 +137,7 @@ final class EmbeddedMember implements GroupMember {
             Instant deadline = Instant.ofEpochMilli(popTimeMs).plus(invisible);
             return (record, lease) -> {
                 LeaseHandle handle =
-                        LeaseHandle.of(terms.group(), lease.topic(), lease.queueId(), popTimeMs, lease.offset());
+                        LeaseHandle.of(options.group(), lease.topic(), lease.queueId(), popTimeMs, lease.offset());
                 StoredMessage message = dependencies.decoder().of(record, lease.reconsumeTimes() + 1);
                 messages().add(new LeasedMessage(message, deadline, handle));
                 return LeasedMessageSink.Result.TAKEN;
@@ -207,9 +207,9 @@ final class EmbeddedMember implements GroupMember {
     @Override
     public void close() {
         closed = true;
-        dependencies.members().remove(terms.group(), this);
-        if (terms.lane().isPresent()) {
-            dependencies.access().submitEventually(leases().leave(terms.group(), name, new CommandFuture<>()));
+        dependencies.members().remove(options.group(), this);
+        if (options.lane().isPresent()) {
+            dependencies.access().submitEventually(leases().leave(options.group(), name, new CommandFuture<>()));
         }
     }
 

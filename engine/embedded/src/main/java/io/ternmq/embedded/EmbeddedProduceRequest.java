@@ -82,7 +82,7 @@ final class EmbeddedProduceRequest implements ProduceRequest {
     public void next(MessageFields fields) {
         OutgoingMessage message = messages.get(next++);
         PropertiesWriter properties = WRITERS.get().clear();
-        int unused = properties.put(PropertyNames.UNIQUE_KEY, message.id());
+        properties.put(PropertyNames.UNIQUE_KEY, message.id());
         OutgoingProperties.forEachProperty(message.message(), properties::put);
         message.reserved().forEach(properties::put);
         added.forEach(properties::put);

@@ -12,11 +12,11 @@ final class Filters {
     /** @throws InvalidRequestException if the filter is invalid */
     static TopicSubscription subscription(String topic, Filter filter) {
         String type = filter.kind() == Filter.Kind.SQL ? TopicSubscription.TYPE_SQL : TopicSubscription.TYPE_TAG;
-        TopicSubscription topicSubscription = TopicSubscription.parse(topic, type, filter.expression(), 0);
-        String problem = topicSubscription.problem();
+        TopicSubscription subscription = TopicSubscription.parse(topic, type, filter.expression(), 0);
+        String problem = subscription.problem();
         if (problem != null) {
             throw new InvalidRequestException("filter: " + problem);
         }
-        return topicSubscription;
+        return subscription;
     }
 }

@@ -23,13 +23,13 @@ final class Sends {
     static final ProduceOptions TERMS = new ProduceOptions(EmbeddedClient.HOST, "", false);
 
     private final Shard shard;
-    private final EmbeddedClient embeddedClient;
+    private final EmbeddedClient client;
     private final ProduceService produceService;
     private volatile @Nullable Traffic traffic;
 
-    Sends(Shard shard, EmbeddedClient embeddedClient) {
+    Sends(Shard shard, EmbeddedClient client) {
         this.shard = shard;
-        this.embeddedClient = embeddedClient;
+        this.client = client;
         this.produceService = new ProduceService(shard, TERMS, group -> false, this::onStored);
     }
 
@@ -80,12 +80,10 @@ final class Sends {
             Map<String, String> added,
             String producerGroup,
             Function<StoredMessages, T> result) {
-        EmbeddedSendFuture<T> embeddedSendFuture = new EmbeddedSendFuture<>(result);
+        EmbeddedSendFuture<T> future = new EmbeddedSendFuture<>(result);
         produceService.send(
-                embeddedClient,
-                new EmbeddedProduceRequest(partition, messages, added, producerGroup, shard.timeMs()),
-                embeddedSendFuture);
-        return embeddedSendFuture;
+                client, new EmbeddedProduceRequest(partition, messages, added, producerGroup, shard.timeMs()), future);
+        return future;
     }
 
     static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {

@@ -58,9 +58,9 @@ record Database(
         boolean isUnnamed;
         boolean needsMultiQueries;
         Optional<String> hidden;
-        try (BorrowedConnection borrowedConnection =
+        try (BorrowedConnection borrowed =
                 BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
-            Connection connection = borrowedConnection.connection();
+            Connection connection = borrowed.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();
             Dialect newest = dialect(product, settings.prefix(), NEWEST);
@@ -70,7 +70,7 @@ record Database(
                 requireReadCommitted(connection, newest);
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
-            borrowedConnection.with(newest);
+            borrowed.with(newest);
             Schema schema = new Schema(newest, settings.prefix());
             int version = schema.prepare(connection, settings.createsSchema());
             hidden = schema.hidden();
@@ -78,12 +78,11 @@ record Database(
             needsMultiQueries = dialect.isMySql() && version == 1;
         }
         BorrowedConnection.Source source = () -> {
-            BorrowedConnection borrowedConnection = BorrowedConnection.of(address.connect(needsMultiQueries));
-            return (isUnnamed ? borrowedConnection.withUnnamedStatements() : borrowedConnection).with(dialect);
+            BorrowedConnection borrowed = BorrowedConnection.of(address.connect(needsMultiQueries));
+            return (isUnnamed ? borrowed.withUnnamedStatements() : borrowed).with(dialect);
         };
-        try (BorrowedConnection borrowedConnection = source.open()) {
-            long timeMs = dialect.number(borrowedConnection.connection(), "SELECT $now")
-                    .orElseThrow();
+        try (BorrowedConnection borrowed = source.open()) {
+            long timeMs = dialect.number(borrowed.connection(), "SELECT $now").orElseThrow();
             return new Database(source, isPooled, dialect, timeMs, hidden);
         }
     }

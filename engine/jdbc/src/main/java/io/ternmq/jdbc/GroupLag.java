@@ -20,31 +20,25 @@ import java.util.concurrent.CompletableFuture;
 final class GroupLag {
 
     private final Session session;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final LogTableReader log;
-    private final JdbcConsumers jdbcConsumers;
+    private final JdbcConsumers consumers;
     private final DatabaseClock clock;
 
-    GroupLag(
-            Session session,
-            JdbcTopics jdbcTopics,
-            LogTableReader log,
-            JdbcConsumers jdbcConsumers,
-            DatabaseClock clock) {
+    GroupLag(Session session, JdbcTopics topics, LogTableReader log, JdbcConsumers consumers, DatabaseClock clock) {
         this.session = session;
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.log = log;
-        this.jdbcConsumers = jdbcConsumers;
+        this.consumers = consumers;
         this.clock = clock;
     }
 
     CompletableFuture<Lag> of(String group, String topicName) {
-        return jdbcTopics
-                .find(topicName)
-                .thenCombine(jdbcTopics.findGroup(group), (topic, found) -> found.flatMap(any -> topic))
+        return topics.find(topicName)
+                .thenCombine(topics.findGroup(group), (topic, found) -> found.flatMap(any -> topic))
                 .thenCompose(topic -> topic.isEmpty()
                         ? CompletableFuture.completedFuture(Lag.NONE)
-                        : jdbcConsumers
+                        : consumers
                                 .positions(group)
                                 .thenCompose(positions -> session.submit(
                                         "computing the lag of '" + group + "'",
@@ -52,15 +46,14 @@ final class GroupLag {
     }
 
     /** @param positions the group's position in each partition that it has consumed */
-    private Lag lag(Connection connection, JdbcTopic jdbcTopic, Map<Partition, GroupPosition> positions)
+    private Lag lag(Connection connection, JdbcTopic topic, Map<Partition, GroupPosition> positions)
             throws SQLException {
         Lag lag = Lag.NONE;
-        for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
-            GroupPosition position = positions.getOrDefault(jdbcPartition.partition(), GroupPosition.START);
-            long left = position.lag(
-                    jdbcPartition.begin(), log.range(connection, jdbcPartition).end());
+        for (JdbcPartition part : topic.parts()) {
+            GroupPosition position = positions.getOrDefault(part.partition(), GroupPosition.START);
+            long left = position.lag(part.begin(), log.range(connection, part).end());
             if (left > 0) {
-                long sinceMs = log.storedMs(connection, jdbcPartition, position.oldest(jdbcPartition.begin()));
+                long sinceMs = log.storedMs(connection, part, position.oldest(part.begin()));
                 long ageMs = sinceMs == Long.MIN_VALUE ? 0 : Math.max(0, clock.nowMs() - sinceMs);
                 lag = lag.plus(new Lag(left, Duration.ofMillis(ageMs)));
             }

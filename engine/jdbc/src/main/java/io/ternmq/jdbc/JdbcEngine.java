@@ -92,20 +92,20 @@ final class JdbcEngine implements Engine {
     private final Session background;
 
     private final Session recalling;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final LogTableReader log;
     private final LogPoller tail;
     private final Appender appender;
     private final PreparedMessages prepared;
     private final JdbcSends sends;
     private final OffsetReads offsetReads;
-    private final JdbcRequestReply jdbcRequestReply;
-    private final JdbcConsumers jdbcConsumers;
+    private final JdbcRequestReply requests;
+    private final JdbcConsumers consumers;
     private final GroupLag lag;
     private final OnceRows once;
     private final SharedState state;
     private final DatabaseSchedules schedules;
-    private final JdbcRecalls jdbcRecalls;
+    private final JdbcRecalls recalls;
     private final DatabaseHealth health;
     private final JdbcRetention jdbcRetention;
     private final AdminParts adminParts;
@@ -140,26 +140,25 @@ final class JdbcEngine implements Engine {
         this.checkpointing = session.apply("ternmq-note");
         this.background = session.apply("ternmq-aside");
         this.recalling = session.apply("ternmq-recall");
-        this.jdbcTopics = new JdbcTopics(checkpointing, dialect, settings.partitions());
+        this.topics = new JdbcTopics(checkpointing, dialect, settings.partitions());
         this.log = new LogTableReader(dialect);
-        this.tail = new LogPoller(reading, log, jdbcTopics, this::schedule, nanoTime, settings.poll());
-        this.appender = new Appender(appending, dialect, jdbcTopics, log, wakeups, tail::wake, nanoTime);
+        this.tail = new LogPoller(reading, log, topics, this::schedule, nanoTime, settings.poll());
+        this.appender = new Appender(appending, dialect, topics, log, wakeups, tail::wake, nanoTime);
         WaitingMessages waiting = new WaitingMessages(appending, dialect);
-        OutboxRelay outboxRelay = new OutboxRelay(
+        OutboxRelay relay = new OutboxRelay(
                 appending, dialect, databaseClock, tail::wake, this::schedule, nanoTime, settings.poll());
         DeduplicatedSends deduplicated =
-                new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, tail::wake);
-        this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect, jdbcTopics, deduplicated);
-        this.sends = new JdbcSends(jdbcTopics, appender, waiting, deduplicated, outboxRelay, databaseClock, clock);
-        this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, jdbcTopics, this::schedule);
-        this.jdbcRequestReply =
-                new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
-        this.jdbcConsumers = new JdbcConsumers(
+                new DeduplicatedSends(appending, recalling, dialect, topics, waiting, tail::wake);
+        this.prepared = new PreparedMessages(waiting, relay, databaseClock, dialect, topics, deduplicated);
+        this.sends = new JdbcSends(topics, appender, waiting, deduplicated, relay, databaseClock, clock);
+        this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, topics, this::schedule);
+        this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
+        this.consumers = new JdbcConsumers(
                 new JdbcConsumers.Dependencies(
                         reading,
                         checkpointing,
                         dialect,
-                        jdbcTopics,
+                        topics,
                         log,
                         tail,
                         appender,
@@ -169,28 +168,28 @@ final class JdbcEngine implements Engine {
                         this::schedule),
                 process,
                 settings.heartbeat());
-        this.lag = new GroupLag(checkpointing, jdbcTopics, log, jdbcConsumers, databaseClock);
-        this.health = new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses);
+        this.lag = new GroupLag(checkpointing, topics, log, consumers, databaseClock);
+        this.health = new DatabaseHealth(appending, checkpointing, dialect, failures, consumers::surplusProcesses);
         this.once = new OnceRows(dialect);
         this.state = new SharedState(checkpointing, dialect, process);
         Session administering = session.apply("ternmq-admin");
         DelayedMessages delayed = new DelayedMessages(administering, dialect, databaseClock);
-        this.jdbcRecalls = new JdbcRecalls(recalling, dialect, delayed, log, jdbcTopics, this::schedule);
+        this.recalls = new JdbcRecalls(recalling, dialect, delayed, log, topics, this::schedule);
         this.schedules = new DatabaseSchedules(
-                checkpointing, dialect, state, jdbcTopics, outboxRelay, databaseClock, settings.heartbeat());
+                checkpointing, dialect, state, topics, relay, databaseClock, settings.heartbeat());
         every(settings.heartbeat(), schedules::poll);
-        outboxRelay.expect();
+        relay.expect();
         this.adminParts = new AdminParts(
                 this,
                 administering,
                 dialect,
                 databaseClock,
-                jdbcTopics,
-                jdbcConsumers,
+                topics,
+                consumers,
                 appender,
                 waiting,
                 prepared,
-                outboxRelay,
+                relay,
                 delayed,
                 schedules.service(),
                 new TopicExpiry(dialect, settings.retention(), nanoTime),
@@ -249,7 +248,7 @@ final class JdbcEngine implements Engine {
     }
 
     DetachedLeases detachedLeases() {
-        return jdbcConsumers.detachedLeases();
+        return consumers.detachedLeases();
     }
 
     private void every(Duration pause, Runnable task) {
@@ -288,13 +287,12 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return jdbcTopics.writable(topic);
+        return topics.writable(topic);
     }
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return jdbcTopics
-                .find(topic)
+        return topics.find(topic)
                 .thenApply(found -> found.map(JdbcTopic::partitions).orElseGet(List::of));
     }
 
@@ -316,8 +314,8 @@ final class JdbcEngine implements Engine {
 
     @Override
     public boolean once(StoredMessage message, Object resource) {
-        RowOrigin rowOrigin = (RowOrigin) message.origin();
-        return TransactionBinding.with(resource, connection -> once.add(connection, rowOrigin));
+        RowOrigin origin = (RowOrigin) message.origin();
+        return TransactionBinding.with(resource, connection -> once.add(connection, origin));
     }
 
     @Override
@@ -335,13 +333,13 @@ final class JdbcEngine implements Engine {
             if (message.message().isDelayed()) {
                 throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
             }
-            return jdbcRequestReply.request(message, timeout, properties -> sends.send(partition, message, properties));
+            return requests.request(message, timeout, properties -> sends.send(partition, message, properties));
         });
     }
 
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
-        return Futures.of(() -> jdbcRequestReply.reply(request, body, clock.millis()));
+        return Futures.of(() -> requests.reply(request, body, clock.millis()));
     }
 
     @Override
@@ -351,7 +349,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
-        return Futures.of(() -> jdbcRequestReply.replyFailure(request, reason, clock.millis()));
+        return Futures.of(() -> requests.replyFailure(request, reason, clock.millis()));
     }
 
     @Override
@@ -363,13 +361,13 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return Futures.of(() -> jdbcRecalls.recall(topic, handle));
+        return Futures.of(() -> recalls.recall(topic, handle));
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
         return Futures.of(
-                () -> TransactionBinding.with(resource, connection -> jdbcRecalls.recall(connection, topic, handle)));
+                () -> TransactionBinding.with(resource, connection -> recalls.recall(connection, topic, handle)));
     }
 
     @Override
@@ -379,39 +377,39 @@ final class JdbcEngine implements Engine {
                 throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
             }
 
-            return jdbcConsumers.join(this, terms, events);
+            return consumers.join(this, terms, events);
         });
     }
 
     @Override
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
-        return Futures.of(() -> offsetReads.read(request, jdbcTopics.cachedGroupId(request.group())));
+        return Futures.of(() -> offsetReads.read(request, topics.cachedGroupId(request.group())));
     }
 
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return reading.submit("reading the offset range of " + partition, connection -> {
-            jdbcTopics.refresh(connection, partition.topic());
-            return log.range(connection, jdbcTopics.part(partition));
+            topics.refresh(connection, partition.topic());
+            return log.range(connection, topics.part(partition));
         });
     }
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant time) {
         return reading.submit("finding an offset by time in " + partition, connection -> {
-            jdbcTopics.refresh(connection, partition.topic());
-            return log.positionAt(connection, jdbcTopics.part(partition), EpochMillis.ms(time));
+            topics.refresh(connection, partition.topic());
+            return log.positionAt(connection, topics.part(partition), EpochMillis.ms(time));
         });
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return jdbcConsumers.committed(group, partition);
+        return consumers.committed(group, partition);
     }
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return jdbcConsumers.commit(group, offsets);
+        return consumers.commit(group, offsets);
     }
 
     @Override
@@ -437,10 +435,10 @@ final class JdbcEngine implements Engine {
         try (callbacks;
                 timer;
                 pool) {
-            try (jdbcRequestReply;
+            try (requests;
                     offsetReads) {
                 schedules.close();
-                jdbcConsumers.close();
+                consumers.close();
                 appender.close();
             } finally {
                 Session.closeAll(adminParts.session(), reading, background, recalling, checkpointing, appending);

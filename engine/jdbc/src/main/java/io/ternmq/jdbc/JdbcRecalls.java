@@ -2,7 +2,6 @@ package io.ternmq.jdbc;
 
 import io.ternmq.BusyException;
 import io.ternmq.RecallResult;
-import io.ternmq.engine.Engine.Scheduled;
 import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.DelayedMessages;
@@ -46,7 +45,7 @@ final class JdbcRecalls {
     private final Dialect dialect;
     private final DelayedMessages delayed;
     private final LogTableReader log;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Scheduler scheduler;
 
     private enum Row {
@@ -65,19 +64,19 @@ final class JdbcRecalls {
             Dialect dialect,
             DelayedMessages delayed,
             LogTableReader log,
-            JdbcTopics jdbcTopics,
+            JdbcTopics topics,
             Scheduler scheduler) {
         this.session = session;
         this.dialect = dialect;
         this.delayed = delayed;
         this.log = log;
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.scheduler = scheduler;
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
         return locate(JdbcRecallHandle.parse(handle))
-                .thenCompose(located -> jdbcTopics.findCached(topic).thenCompose(cached -> recall(topic, located, 1)));
+                .thenCompose(located -> topics.findCached(topic).thenCompose(cached -> recall(topic, located, 1)));
     }
 
     /**
@@ -122,7 +121,7 @@ final class JdbcRecalls {
                     + " (expected: that transaction to end first, or a recall that joins it)");
         }
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
-        Scheduled unused = scheduler.schedule(RETRY_PAUSE, () -> paused.complete(true));
+        scheduler.schedule(RETRY_PAUSE, () -> paused.complete(true));
         return paused.thenCompose(over -> recall(topic, handle, attempt + 1));
     }
 
@@ -131,7 +130,7 @@ final class JdbcRecalls {
         JdbcRecallHandle handle = Awaiting.get(locate(JdbcRecallHandle.parse(text)));
         try {
             boolean isVisible = isSendVisible(connection, handle);
-            Optional<JdbcTopic> unused = Awaiting.get(jdbcTopics.findCached(topic));
+            Awaiting.get(topics.findCached(topic));
             if (mayExist(handle) && delete(connection, handle)) {
                 forgetId(connection, topic, handle);
                 return CompletableFuture.completedFuture(RecallResult.CANCELLED);
@@ -188,7 +187,7 @@ final class JdbcRecalls {
      * cached.
      */
     private void forgetId(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
-        JdbcTopic cached = jdbcTopics.cached(topic);
+        JdbcTopic cached = topics.cached(topic);
         if (cached != null && cached.deduplicationMs() > 0) {
             new SentRows(dialect).forgetDelayed(connection, cached.sentId(handle.id()), handle.seq());
         }
@@ -204,8 +203,7 @@ final class JdbcRecalls {
      * snapshot of the caller's transaction may be too old to show the delivery.
      */
     private CompletableFuture<RecallResult> outcome(String topic, JdbcRecallHandle handle) {
-        return jdbcTopics
-                .find(topic)
+        return topics.find(topic)
                 .thenCompose(found -> session.submit(
                         "finding message " + handle.id(), connection -> outcome(connection, found, handle)));
     }
@@ -217,11 +215,9 @@ final class JdbcRecalls {
             return RecallResult.CANCELLED;
         }
         List<JdbcPartition> parts = topic.map(JdbcTopic::parts).orElseGet(List::of);
-        for (JdbcPartition jdbcPartition : parts) {
-            boolean isCandidate =
-                    handle.isReserved() || jdbcPartition.partition().id() == handle.partition();
-            if (isCandidate
-                    && log.findSince(connection, jdbcPartition, handle.id(), sinceMs.get() - EARLY_MS) != null) {
+        for (JdbcPartition part : parts) {
+            boolean isCandidate = handle.isReserved() || part.partition().id() == handle.partition();
+            if (isCandidate && log.findSince(connection, part, handle.id(), sinceMs.get() - EARLY_MS) != null) {
                 return RecallResult.DELIVERED;
             }
         }

@@ -43,7 +43,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     /** The property that marks a response as a failure. The body of such a response is the failure reason. */
     private static final String FAILED = "TERN_REQUEST_FAILED";
 
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Session reading;
     private final LogTableReader log;
     private final LogPoller tail;
@@ -55,14 +55,14 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
 
     /** @param seed spreads processes over the reply partitions */
     JdbcRequestReply(
-            JdbcTopics jdbcTopics,
+            JdbcTopics topics,
             Session reading,
             LogTableReader log,
             LogPoller tail,
             Appender appender,
             Scheduler scheduler,
             int seed) {
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.reading = reading;
         this.log = log;
         this.tail = tail;
@@ -76,8 +76,8 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
      * from has been set.
      */
     private CompletableFuture<Integer> ready() {
-        return jdbcTopics.getOrCreate(JdbcNames.REPLIES).thenCompose(jdbcTopic -> {
-            JdbcPartition mine = replyPartition(jdbcTopic);
+        return topics.getOrCreate(JdbcNames.REPLIES).thenCompose(topic -> {
+            JdbcPartition mine = replyPartition(topic);
             return reading.submit("finding the end of the reply partition", connection -> {
                 if (waiting.isEmpty() || next < 0) {
                     next = log.range(connection, mine).end();
@@ -88,8 +88,8 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
         });
     }
 
-    private JdbcPartition replyPartition(JdbcTopic jdbcTopic) {
-        return jdbcTopic.parts().get(Math.floorMod(seed, jdbcTopic.parts().size()));
+    private JdbcPartition replyPartition(JdbcTopic topic) {
+        return topic.parts().get(Math.floorMod(seed, topic.parts().size()));
     }
 
     /** @param send sends the message with these system properties */
@@ -138,12 +138,11 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
                     "message " + request.id() + ": not a request (expected: a message that was sent as a request)");
         }
         NewMessage response = new NewMessage(id, nowMs, properties, body);
-        return jdbcTopics
-                .getOrCreate(JdbcNames.REPLIES)
-                .thenCompose(jdbcTopic -> appender.append(
+        return topics.getOrCreate(JdbcNames.REPLIES)
+                .thenCompose(topic -> appender.append(
                         new Partition(JdbcNames.REPLIES, JdbcTopics.BROKER, Integer.parseInt(replyTo)),
                         List.of(response)))
-                .thenAccept(appendPosition -> {});
+                .thenAccept(position -> {});
     }
 
     @Override
@@ -153,17 +152,17 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
             tail.remove(this);
             return null;
         }
-        JdbcTopic jdbcTopic = jdbcTopics.cached(JdbcNames.REPLIES);
-        return new FetchRange(jdbcTopic == null ? known : replyPartition(jdbcTopic), next, READ_COUNT);
+        JdbcTopic topic = topics.cached(JdbcNames.REPLIES);
+        return new FetchRange(topic == null ? known : replyPartition(topic), next, READ_COUNT);
     }
 
     @Override
-    public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
+    public void onRows(FetchRange range, List<MessageRow> rows) {
         next = rows.get(rows.size() - 1).pos() + 1;
         for (MessageRow row : rows) {
             CompletableFuture<StoredMessage> answer = waiting.find(row.id());
             if (answer != null) {
-                StoredMessage response = row.message(fetchRange.part(), 1, 0);
+                StoredMessage response = row.message(range.part(), 1, 0);
                 if (response.properties().containsKey(FAILED)) {
                     answer.completeExceptionally(new RequestFailedException(new String(response.body(), UTF_8)));
                 } else {

@@ -95,7 +95,7 @@ final class JdbcRetention {
                     .join()) {
                 long beganNanos = nanoTime.getAsLong();
                 do {
-                    boolean unused = background.call("deleting old messages", this::enforce);
+                    background.call("deleting old messages", this::enforce);
                 } while (isUnfinished && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2);
                 enforceTopics(background, true, beganNanos);
             }

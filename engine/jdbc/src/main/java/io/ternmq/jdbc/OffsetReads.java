@@ -36,7 +36,7 @@ final class OffsetReads implements AutoCloseable {
     private final Session session;
     private final LogTableReader log;
     private final LogPoller tail;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Scheduler scheduler;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
@@ -46,13 +46,13 @@ final class OffsetReads implements AutoCloseable {
             Session session,
             LogTableReader log,
             LogPoller tail,
-            JdbcTopics jdbcTopics,
+            JdbcTopics topics,
             Scheduler scheduler) {
         this.isTool = isTool;
         this.session = session;
         this.log = log;
         this.tail = tail;
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.scheduler = scheduler;
     }
 
@@ -85,7 +85,7 @@ final class OffsetReads implements AutoCloseable {
         }
 
         private JdbcPartition part() {
-            return jdbcTopics.part(request.partition());
+            return topics.part(request.partition());
         }
 
         private FetchRange next() {
@@ -95,33 +95,33 @@ final class OffsetReads implements AutoCloseable {
 
         /** Returns whether any message was found. */
         boolean readNow(Connection connection) throws SQLException {
-            jdbcTopics.refresh(connection, request.partition().topic());
-            if (jdbcTopics.isPaused(request.group())) {
+            topics.refresh(connection, request.partition().topic());
+            if (topics.isPaused(request.group())) {
                 // a reader without a group has no heartbeat that would refresh the group
-                jdbcTopics.refreshGroup(connection, request.group());
+                topics.refreshGroup(connection, request.group());
             }
-            if (jdbcTopics.isPaused(request.group())) {
+            if (topics.isPaused(request.group())) {
                 return false;
             }
             while (messages.isEmpty()) {
-                FetchRange fetchRange = next();
-                List<MessageRow> rows = log.read(connection, fetchRange);
+                FetchRange range = next();
+                List<MessageRow> rows = log.read(connection, range);
                 if (rows.isEmpty()) {
                     return false;
                 }
-                collect(fetchRange.part(), rows);
+                collect(range.part(), rows);
             }
             return true;
         }
 
-        private synchronized void collect(JdbcPartition jdbcPartition, List<MessageRow> rows) {
+        private synchronized void collect(JdbcPartition part, List<MessageRow> rows) {
             for (MessageRow row : rows) {
                 if (messages.size() == request.countMax()) {
                     return;
                 }
                 next = row.pos() + 1;
                 if (wanted.test(row)) {
-                    messages.add(row.message(jdbcPartition, 1, group));
+                    messages.add(row.message(part, 1, group));
                 }
             }
         }
@@ -144,7 +144,7 @@ final class OffsetReads implements AutoCloseable {
         @Override
         public @Nullable FetchRange nextRange() {
             try {
-                return result.isDone() || jdbcTopics.isPaused(request.group()) ? null : next();
+                return result.isDone() || topics.isPaused(request.group()) ? null : next();
             } catch (TernMQException e) { // the topic was deleted
                 result.completeExceptionally(e);
                 return null;
@@ -152,8 +152,8 @@ final class OffsetReads implements AutoCloseable {
         }
 
         @Override
-        public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
-            collect(fetchRange.part(), rows);
+        public void onRows(FetchRange range, List<MessageRow> rows) {
+            collect(range.part(), rows);
             if (!messages.isEmpty()) {
                 result.complete(response());
             }

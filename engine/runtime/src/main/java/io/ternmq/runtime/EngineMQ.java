@@ -58,7 +58,7 @@ public final class EngineMQ implements TernMQ {
     private final MessagePreparer messagePreparer;
     private final SendPlan plan;
     private final EngineProducer producer;
-    private final ConsumerRegistry consumerRegistry;
+    private final ConsumerRegistry consumers;
     private final OpenReceivers openReceivers = new OpenReceivers();
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -73,7 +73,7 @@ public final class EngineMQ implements TernMQ {
         this.messagePreparer = new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()));
         this.plan = SendPlan.of(options.sendInterceptors());
         this.producer = new EngineProducer(sendGate, plan, messagePreparer, null);
-        this.consumerRegistry = new ConsumerRegistry(engine, contextPropagation, converters);
+        this.consumers = new ConsumerRegistry(engine, contextPropagation, converters);
     }
 
     /** Wraps an engine. Closing the result closes the engine. */
@@ -226,7 +226,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public ConsumerBuilder consumer(String group) {
-        return new EngineConsumerBuilder(consumerRegistry, group, options.consumeInterceptors());
+        return new EngineConsumerBuilder(consumers, group, options.consumeInterceptors());
     }
 
     @Override
@@ -251,7 +251,7 @@ public final class EngineMQ implements TernMQ {
         }
         try {
             closers.forEach(Runnable::run);
-            consumerRegistry.close();
+            consumers.close();
         } finally {
             openReceivers.close();
             sendGate.close();

@@ -54,21 +54,21 @@ public final class RemotingAdmin implements ProtocolAdmin {
     private final Brokers brokers;
     private final ServerHealth health;
     private final Connections connections;
-    private final RouteCache routeCache;
+    private final RouteCache routes;
     private final OffsetClient offsetClient;
     private final long timeoutMs;
 
     public RemotingAdmin(
             NameServers nameServers,
             Connections connections,
-            RouteCache routeCache,
+            RouteCache routes,
             OffsetClient offsetClient,
             long timeoutMs) {
         this.nameServers = nameServers;
         this.brokers = new Brokers(nameServers, connections, timeoutMs);
         this.health = new ServerHealth(brokers, connections, timeoutMs);
         this.connections = connections;
-        this.routeCache = routeCache;
+        this.routes = routes;
         this.offsetClient = offsetClient;
         this.timeoutMs = timeoutMs;
     }
@@ -127,8 +127,8 @@ public final class RemotingAdmin implements ProtocolAdmin {
 
     @Override
     public CompletableFuture<Optional<TopicDescription>> topic(String name) {
-        routeCache.invalidate(name);
-        return routeCache.route(name).thenCompose(route -> {
+        routes.invalidate(name);
+        return routes.route(name).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
@@ -163,8 +163,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "partitions: " + partitions + " (expected: 1.." + PARTITIONS_MAX + ")"));
         }
-        return routeCache
-                .route(name)
+        return routes.route(name)
                 .thenCompose(before -> {
                     int readable = Math.max(partitions, highest(before.readable()));
                     return brokers.each(broker -> new Call(
@@ -197,8 +196,8 @@ public final class RemotingAdmin implements ProtocolAdmin {
     }
 
     private CompletableFuture<Void> awaitRoute(String name, int partitions, int pollsLeft) {
-        routeCache.invalidate(name);
-        return routeCache.route(name).thenCompose(route -> {
+        routes.invalidate(name);
+        return routes.route(name).thenCompose(route -> {
             if (highest(route.writable()) == partitions) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -206,15 +205,15 @@ public final class RemotingAdmin implements ProtocolAdmin {
                 throw new UnavailableException("topic " + name + ": created, but not yet visible on the name servers");
             }
             CompletableFuture<Void> later = new CompletableFuture<>();
-            Runnable unused = connections.schedule(ROUTE_POLL_INTERVAL, () -> later.complete(null));
+            connections.schedule(ROUTE_POLL_INTERVAL, () -> later.complete(null));
             return later.thenCompose(now -> awaitRoute(name, partitions, pollsLeft - 1));
         });
     }
 
     @Override
     public CompletableFuture<Boolean> deleteTopic(String name) {
-        routeCache.invalidate(name);
-        return routeCache.route(name).thenCompose(route -> {
+        routes.invalidate(name);
+        return routes.route(name).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
@@ -225,7 +224,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
                     .thenCompose(deleted -> everyNameServer(
                             () -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs).field("topic", name)))
                     .thenApply(deleted -> {
-                        routeCache.invalidate(name);
+                        routes.invalidate(name);
                         return true;
                     });
         });
@@ -279,13 +278,13 @@ public final class RemotingAdmin implements ProtocolAdmin {
 
     @Override
     public void forgetRoute(String topic) {
-        routeCache.invalidate(topic);
+        routes.invalidate(topic);
     }
 
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
         String what = "reset " + group + " in " + topic;
-        return routeCache.route(topic).thenCompose(route -> {
+        return routes.route(topic).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic + "' (expected: one that exists)");
             }

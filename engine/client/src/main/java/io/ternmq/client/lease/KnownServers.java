@@ -25,30 +25,30 @@ public final class KnownServers {
     }
 
     /** Probes a broker and caches the result; a failed probe is repeated. */
-    CompletableFuture<Boolean> isTern(ServerConnection serverConnection) {
-        CompletableFuture<Boolean> known = areTern.get(serverConnection.address());
+    CompletableFuture<Boolean> isTern(ServerConnection connection) {
+        CompletableFuture<Boolean> known = areTern.get(connection.address());
         if (known != null && !known.isCompletedExceptionally()) {
             return known;
         }
         return areTern.compute(
-                serverConnection.address(),
-                (address, now) -> now == null || now.isCompletedExceptionally() ? probe(serverConnection) : now);
+                connection.address(),
+                (address, now) -> now == null || now.isCompletedExceptionally() ? probe(connection) : now);
     }
 
     /**
      * Returns the cached result without waiting, or false while there is none. The first call starts the probe. A
      * broker that rejects the probe is not probed again.
      */
-    boolean isKnownAsTern(ServerConnection serverConnection) {
-        CompletableFuture<Boolean> known = areTern.get(serverConnection.address());
+    boolean isKnownAsTern(ServerConnection connection) {
+        CompletableFuture<Boolean> known = areTern.get(connection.address());
         if (known == null) {
-            known = isTern(serverConnection);
+            known = isTern(connection);
         }
         try {
             return known.getNow(false);
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof UnavailableException) {
-                areTern.remove(serverConnection.address(), known); // the broker was unreachable, so probe again later
+                areTern.remove(connection.address(), known); // the broker was unreachable, so probe again later
             }
             return false;
         }
@@ -64,16 +64,16 @@ public final class KnownServers {
     }
 
     /** Drops the cached result after unexpected behaviour, since the server may have been replaced. */
-    void invalidate(ServerConnection serverConnection) {
-        areTern.remove(serverConnection.address());
+    void invalidate(ServerConnection connection) {
+        areTern.remove(connection.address());
     }
 
-    private CompletableFuture<Boolean> probe(ServerConnection serverConnection) {
+    private CompletableFuture<Boolean> probe(ServerConnection connection) {
         return new Call(
                         RequestCode.GET_BROKER_RUNTIME_INFO,
-                        "identify the server at " + serverConnection.address(),
+                        "identify the server at " + connection.address(),
                         timeoutMs)
-                .expect(serverConnection, response -> {
+                .expect(connection, response -> {
                     String product =
                             JsonObject.read(response.body()).object("table").text("product", "");
                     return product.equals(PRODUCT);

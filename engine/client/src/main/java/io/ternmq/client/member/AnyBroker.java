@@ -14,16 +14,16 @@ import java.util.function.Function;
 final class AnyBroker {
 
     private final Connections connections;
-    private final RouteCache routeCache;
+    private final RouteCache routes;
 
-    AnyBroker(Connections connections, RouteCache routeCache) {
+    AnyBroker(Connections connections, RouteCache routes) {
         this.connections = connections;
-        this.routeCache = routeCache;
+        this.routes = routes;
     }
 
     /** Fails if no broker responds, or if one rejects the request. */
     <T> CompletableFuture<T> request(Function<ServerConnection, CompletableFuture<T>> call) {
-        List<HostPort> brokers = List.copyOf(routeCache.brokers());
+        List<HostPort> brokers = List.copyOf(routes.brokers());
         return brokers.isEmpty()
                 ? CompletableFuture.failedFuture(new UnavailableException("no broker is known"))
                 : request(brokers, 0, call);

@@ -351,21 +351,21 @@ public final class ClientRegistration implements ConnectionListener {
     }
 
     @Override
-    public void opened(ServerConnection serverConnection) {
-        if (!isIdle() && routeCache.isBroker(serverConnection.address())) {
-            CompletableFuture<Void> unused = sendHeartbeat(serverConnection);
+    public void opened(ServerConnection connection) {
+        if (!isIdle() && routeCache.isBroker(connection.address())) {
+            CompletableFuture<Void> unused = sendHeartbeat(connection);
         }
     }
 
     @Override
-    public void lost(ServerConnection serverConnection) {
-        if (!isIdle() && routeCache.isBroker(serverConnection.address())) {
-            Runnable unused = connections.schedule(RECONNECT, () -> reconnect(serverConnection));
+    public void lost(ServerConnection connection) {
+        if (!isIdle() && routeCache.isBroker(connection.address())) {
+            connections.schedule(RECONNECT, () -> reconnect(connection));
         }
     }
 
     /** Sending a heartbeat reopens the connection. */
-    private void reconnect(ServerConnection serverConnection) {
-        CompletableFuture<Void> unused = sendHeartbeat(serverConnection);
+    private void reconnect(ServerConnection connection) {
+        CompletableFuture<Void> unused = sendHeartbeat(connection);
     }
 }

@@ -42,7 +42,7 @@ final class Heartbeat {
     /** Starts the heartbeat unless it is already running. Call this after the condition has become true. */
     void start() {
         if (running.compareAndSet(false, true)) {
-            Runnable unused = scheduler.schedule(interval, this::next);
+            scheduler.schedule(interval, this::next);
         }
     }
 
@@ -73,7 +73,7 @@ final class Heartbeat {
 
     private void scheduleNext() {
         try {
-            Runnable unused = scheduler.schedule(interval, this::next);
+            scheduler.schedule(interval, this::next);
         } catch (ClosedException closed) {
             LOG.debug("Heartbeats stopped because the client is closed", closed);
         }

@@ -19,15 +19,14 @@ import org.agrona.concurrent.EpochClock;
 /** Computes consumer lag. Thread-safe. */
 public final class Lags {
 
-    private final RouteCache routeCache;
+    private final RouteCache routes;
     private final OffsetClient offsetClient;
     private final PullClient pullClient;
     private final EpochClock clock;
     private final long timeoutMs;
 
-    public Lags(
-            RouteCache routeCache, OffsetClient offsetClient, PullClient pullClient, EpochClock clock, long timeoutMs) {
-        this.routeCache = routeCache;
+    public Lags(RouteCache routes, OffsetClient offsetClient, PullClient pullClient, EpochClock clock, long timeoutMs) {
+        this.routes = routes;
         this.offsetClient = offsetClient;
         this.pullClient = pullClient;
         this.clock = clock;
@@ -36,8 +35,7 @@ public final class Lags {
 
     /** Returns a group's lag on a topic; zero if either does not exist. */
     public CompletableFuture<Lag> find(String group, String topic) {
-        return routeCache
-                .readable(topic)
+        return routes.readable(topic)
                 .thenCompose(
                         partitions -> Futures.results(partitions.stream().map(partition -> find(group, partition))))
                 .thenApply(lags -> lags.stream().reduce(Lag.NONE, Lag::plus));
@@ -56,11 +54,10 @@ public final class Lags {
 
     private CompletableFuture<Boolean> exists(String group, Partition partition) {
         String what = "find the group " + group;
-        return routeCache
-                .find(partition)
-                .thenCompose(serverConnection -> new Call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, what, timeoutMs)
+        return routes.find(partition)
+                .thenCompose(connection -> new Call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, what, timeoutMs)
                         .field("group", group)
-                        .to(serverConnection, response -> switch (response.code()) {
+                        .to(connection, response -> switch (response.code()) {
                             case ResponseCode.SUCCESS -> true;
                             case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> false;
                             default -> throw WireErrors.rejected(what, response);

@@ -17,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
 /** Queries the offset ranges of partitions, and reads and commits group offsets. Thread-safe. */
 public final class OffsetClient {
 
-    private final RouteCache routeCache;
+    private final RouteCache routes;
     private final long timeoutMs;
 
-    public OffsetClient(RouteCache routeCache, long timeoutMs) {
-        this.routeCache = routeCache;
+    public OffsetClient(RouteCache routes, long timeoutMs) {
+        this.routes = routes;
         this.timeoutMs = timeoutMs;
     }
 
@@ -44,9 +44,8 @@ public final class OffsetClient {
         Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
                 .field("setZeroIfNotFound", false);
-        return routeCache
-                .find(partition)
-                .thenCompose(serverConnection -> call.to(serverConnection, response -> switch (response.code()) {
+        return routes.find(partition)
+                .thenCompose(connection -> call.to(connection, response -> switch (response.code()) {
                     case ResponseCode.SUCCESS -> OptionalLong.of(response.getLong("offset"));
                     case ResponseCode.QUERY_NOT_FOUND -> OptionalLong.empty();
                     default -> throw WireErrors.rejected(what, response);
@@ -62,7 +61,7 @@ public final class OffsetClient {
         Call call = call(RequestCode.UPDATE_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
                 .field("commitOffset", offset);
-        return routeCache.find(partition).thenCompose(call::expect);
+        return routes.find(partition).thenCompose(call::expect);
     }
 
     private Call call(int code, Partition partition) {
@@ -73,8 +72,7 @@ public final class OffsetClient {
     }
 
     private CompletableFuture<Long> fetchOffset(Call call, Partition partition) {
-        return routeCache
-                .find(partition)
-                .thenCompose(serverConnection -> call.expect(serverConnection, response -> response.getLong("offset")));
+        return routes.find(partition)
+                .thenCompose(connection -> call.expect(connection, response -> response.getLong("offset")));
     }
 }

@@ -58,7 +58,7 @@ public final class Replies {
 
     private final Map<String, CompletableFuture<StoredMessage>> pending = new ConcurrentHashMap<>();
     private final SendClient sendClient;
-    private final ClientRegistration clientRegistration;
+    private final ClientRegistration registration;
     private final Connections connections;
     private final RouteCache routeCache;
     private final EpochClock clock;
@@ -82,7 +82,7 @@ public final class Replies {
 
     public Replies(Parts parts) {
         this.sendClient = parts.sender();
-        this.clientRegistration = parts.presence();
+        this.registration = parts.presence();
         this.connections = parts.connections();
         this.routeCache = parts.routes();
         this.clock = parts.clock();
@@ -108,10 +108,10 @@ public final class Replies {
                 PropertyNames.CORRELATION_ID,
                 correlationId,
                 PropertyNames.REPLY_TO_CLIENT,
-                clientRegistration.clientId(),
+                registration.clientId(),
                 PropertyNames.TTL,
                 Long.toString(timeout.toMillis()));
-        CompletableFuture<?> unused = clientRegistration
+        CompletableFuture<?> unused = registration
                 .joinProducers(producerGroup)
                 .thenCompose(known -> sendClient.send(partition, message, reserved))
                 .whenComplete((receipt, failure) -> {

@@ -69,14 +69,14 @@ public final class NameServers {
             int tries,
             CompletableFuture<T> result) {
         int index = current % addresses.size(); // the list may have shrunk
-        ServerConnection serverConnection;
+        ServerConnection connection;
         try {
-            serverConnection = connections.to(addresses.get(index));
+            connection = connections.to(addresses.get(index));
         } catch (ClosedException closed) {
             result.completeExceptionally(closed);
             return;
         }
-        CompletableFuture<?> unused = newCall.get().to(serverConnection, reader).whenComplete((response, failure) -> {
+        CompletableFuture<?> unused = newCall.get().to(connection, reader).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);
             } else if (failure instanceof UnavailableException && tries > 1) {

@@ -222,11 +222,11 @@ public final class RouteCache {
             throw new UnavailableException(
                     "broker: '" + broker + "' is not known (expected: one of " + brokers.keySet() + ")");
         }
-        ServerConnection serverConnection = connections.to(address);
-        if (serverConnection.isBroken() && relocating.add(broker)) {
+        ServerConnection connection = connections.to(address);
+        if (connection.isBroken() && relocating.add(broker)) {
             relocate(broker, address, RELOCATIONS_MAX);
         }
-        return serverConnection;
+        return connection;
     }
 
     /** Returns the connection to an address that a response named. */
@@ -247,8 +247,7 @@ public final class RouteCache {
         CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> {
             try {
                 int left = connections.to(dead).isBroken() ? triesLeft - 1 : 0;
-                Runnable unusedCancel = connections.schedule(
-                        Duration.ofMillis(FAILOVER_REFRESH_MS), () -> relocate(broker, dead, left));
+                connections.schedule(Duration.ofMillis(FAILOVER_REFRESH_MS), () -> relocate(broker, dead, left));
             } catch (ClosedException closed) {
                 relocating.remove(broker);
             }

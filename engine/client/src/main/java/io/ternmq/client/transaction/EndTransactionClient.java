@@ -17,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
 /** Sends commits and rollbacks of half messages to brokers. Thread-safe. */
 public final class EndTransactionClient {
 
-    private final RouteCache routeCache;
+    private final RouteCache routes;
     private final long timeoutMs;
 
-    public EndTransactionClient(RouteCache routeCache, long timeoutMs) {
-        this.routeCache = routeCache;
+    public EndTransactionClient(RouteCache routes, long timeoutMs) {
+        this.routes = routes;
         this.timeoutMs = timeoutMs;
     }
 
@@ -43,7 +43,7 @@ public final class EndTransactionClient {
     private CompletableFuture<Void> decide(PreparedMessage prepared, Decision decision) {
         SendReceipt receipt = prepared.receipt();
         String what = "end a transaction of " + receipt.partition();
-        ServerConnection broker = routeCache.connection(receipt.partition().broker());
+        ServerConnection broker = routes.connection(receipt.partition().broker());
         return end(
                         new Call(RequestCode.END_TRANSACTION, what, timeoutMs),
                         new HalfMessageRef(

@@ -181,10 +181,10 @@ final class DatabaseDeadLetterAdmin extends Redrives {
         TopicState topic = topic(group);
         Summary before = summary(topic.parts().get(0));
         if (TopicRetention.of(topic.attributes()).isDeclared()) { // which must hold for the next dead letters too
-            long unused = context.purge(context.load(topic.name()));
+            context.purge(context.load(topic.name()));
             return before;
         }
-        boolean unused = context.await(context.parts().topics().delete(topic.name()));
+        context.await(context.parts().topics().delete(topic.name()));
         return before;
     }
 }

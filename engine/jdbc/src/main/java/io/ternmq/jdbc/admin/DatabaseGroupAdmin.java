@@ -150,8 +150,7 @@ final class DatabaseGroupAdmin implements GroupAdmin {
 
     private void store(String name, Change change) {
         Integer retries = change.retriesMax();
-        Group unused = context.await(
-                context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
+        context.await(context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
     }
 
     /** Returns the attributes to change. */
@@ -183,7 +182,7 @@ final class DatabaseGroupAdmin implements GroupAdmin {
     @Override
     public GroupView delete(String name) {
         GroupView before = get(name);
-        boolean unused = remove(name, true);
+        remove(name, true);
         return before;
     }
 

@@ -145,7 +145,6 @@ final class DatabaseOffsetAdmin implements OffsetAdmin {
             throw AdminException.invalid("offset: " + offset + " (expected: that of a stored message, at least "
                     + range.begin() + " and below " + range.end() + ")");
         }
-        boolean unused =
-                context.await(context.parts().consumers().skip(context.catalog().group(group), range.part(), offset));
+        context.await(context.parts().consumers().skip(context.catalog().group(group), range.part(), offset));
     }
 }

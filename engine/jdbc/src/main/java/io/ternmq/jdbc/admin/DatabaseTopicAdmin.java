@@ -201,7 +201,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
     @Override
     public TopicView delete(String name) {
         TopicView before = get(name);
-        boolean unused = remove(name);
+        remove(name);
         return before;
     }
 
@@ -256,7 +256,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
         }
         JdbcTopic topic = context.await(context.parts().topics().put(name, partitions, changes));
         if (changesRetention && context.parts().dialect().version() >= 3) {
-            boolean unused = context.sql().call(connection -> {
+            context.sql().call(connection -> {
                 context.parts().expiry().changed(connection, topic.id());
                 context.parts().topics().refresh(connection, name);
                 return true;

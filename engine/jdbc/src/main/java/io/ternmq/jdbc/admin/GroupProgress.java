@@ -98,7 +98,7 @@ final class GroupProgress {
     }
 
     private List<TopicLag> read(String condition, List<String> values) {
-        boolean unused = sql.await(parts.consumers().checkpoint());
+        sql.await(parts.consumers().checkpoint());
         List<Claim> claims = catalog.rows(
                 "SELECT g.name, t.name, c.part, o.id, c.epoch, c.done, c.open FROM $progress c"
                         + " JOIN tern_grp g ON g.id = c.grp JOIN tern_part p ON p.id = c.part"

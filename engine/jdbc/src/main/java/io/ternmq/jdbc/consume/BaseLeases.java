@@ -31,32 +31,26 @@ final class BaseLeases implements MemberLeases {
 
     /** Applies an outcome to an in-flight message. */
     private interface Settlement {
-        void apply(PartitionCursor partitionCursor, UnackedMessage message);
+        void apply(PartitionCursor cursor, UnackedMessage message);
     }
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return settle(
-                lease,
-                new LateAcks.LateAck(LateAcks.ACKED, 0),
-                (partitionCursor, message) -> partitionCursor.done(message.pos));
+        return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (cursor, message) -> cursor.done(message.pos));
     }
 
     @Override
     public CompletableFuture<Void> release(LeasedMessage lease) {
         int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
-        return settle(
-                lease,
-                new LateAcks.LateAck(0, before),
-                (partitionCursor, message) -> partitionCursor.release(message, 0, before));
+        return settle(lease, new LateAcks.LateAck(0, before), (cursor, message) -> cursor.release(message, 0, before));
     }
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
         long dueMs = context.time().nowMs() + delay.toMillis();
         int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
-        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (partitionCursor, message) -> {
-            partitionCursor.release(message, dueMs, attempt);
+        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (cursor, message) -> {
+            cursor.release(message, dueMs, attempt);
             if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
                 message.row = null; // evicted; reloaded when due
             }
@@ -67,25 +61,23 @@ final class BaseLeases implements MemberLeases {
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
         long dueMs = context.time().nowMs() + invisible.toMillis();
-        JdbcLeaseHandle jdbcLeaseHandle =
+        JdbcLeaseHandle handle =
                 new JdbcLeaseHandle(topic, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
         LeasedMessage kept =
-                new LeasedMessage(lease.message(), context.time().instant().plus(invisible), jdbcLeaseHandle);
+                new LeasedMessage(lease.message(), context.time().instant().plus(invisible), handle);
         return settle(
                         lease,
                         new LateAcks.LateAck(dueMs, old.attempt()),
-                        (partitionCursor, message) -> partitionCursor.extend(message, dueMs))
+                        (cursor, message) -> cursor.extend(message, dueMs))
                 .thenApply(done -> kept);
     }
 
     @Override
     public CompletableFuture<Void> check(LeasedMessage lease) {
-        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         synchronized (topic) {
-            boolean isOurs = topic.owns(jdbcLeaseHandle.progress());
-            if (isOurs
-                    ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null
-                    : isExpired(jdbcLeaseHandle)) {
+            boolean isOurs = topic.owns(handle.progress());
+            if (isOurs ? handle.progress().held(handle.pos(), handle.lease()) == null : isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             }
         }
@@ -93,24 +85,21 @@ final class BaseLeases implements MemberLeases {
     }
 
     private CompletableFuture<Void> settle(LeasedMessage lease, LateAcks.LateAck lateAck, Settlement settlement) {
-        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         boolean mayFree;
         synchronized (topic) {
             // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
-            mayFree = lateAck.untilMs() != LateAcks.ACKED
-                    || jdbcLeaseHandle.progress().isFull()
-                    || topic.hasOrderedReceive();
-            if (topic.owns(jdbcLeaseHandle.progress())) {
-                UnackedMessage message =
-                        jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
+            mayFree = lateAck.untilMs() != LateAcks.ACKED || handle.progress().isFull() || topic.hasOrderedReceive();
+            if (topic.owns(handle.progress())) {
+                UnackedMessage message = handle.progress().held(handle.pos(), handle.lease());
                 if (message == null) {
                     return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
                 }
-                settlement.apply(jdbcLeaseHandle.progress(), message);
-            } else if (isExpired(jdbcLeaseHandle)) {
+                settlement.apply(handle.progress(), message);
+            } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {
-                return storeLateAck(jdbcLeaseHandle, lateAck);
+                return storeLateAck(handle, lateAck);
             }
         }
         topic.lanes().onChange(false);
@@ -120,16 +109,16 @@ final class BaseLeases implements MemberLeases {
         return CompletableFuture.allOf();
     }
 
-    private boolean isExpired(JdbcLeaseHandle jdbcLeaseHandle) {
-        return jdbcLeaseHandle.dueMs() < context.time().nowMs();
+    private boolean isExpired(JdbcLeaseHandle handle) {
+        return handle.dueMs() < context.time().nowMs();
     }
 
-    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
-        int part = jdbcLeaseHandle.progress().part();
+    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle handle, LateAcks.LateAck lateAck) {
+        int part = handle.progress().part();
         return context.reading()
                 .run(
                         "acknowledging a message of '" + topic.topic() + "'",
-                        connection -> context.lateAcks()
-                                .put(connection, topic.group().id(), part, jdbcLeaseHandle.pos(), lateAck));
+                        connection ->
+                                context.lateAcks().put(connection, topic.group().id(), part, handle.pos(), lateAck));
     }
 }

@@ -102,7 +102,7 @@ final class ClaimRows {
 
     /** Forgets stored acknowledgements, which would otherwise apply to the replayed messages. */
     void clearLateAcks(Connection connection, int group, int part) throws SQLException {
-        int unused = dialect.update(connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ?", group, part);
+        dialect.update(connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ?", group, part);
     }
 
     /** Clears the deduplication rows from an offset on, so that {@code once} processes those messages again. */

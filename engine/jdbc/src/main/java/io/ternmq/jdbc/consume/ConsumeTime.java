@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.consume;
 
-import io.ternmq.engine.Engine.Scheduled;
 import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import java.time.Duration;
@@ -55,6 +54,6 @@ final class ConsumeTime {
     }
 
     void later(Duration delay, Runnable task) {
-        Scheduled unused = scheduler.schedule(delay, task);
+        scheduler.schedule(delay, task);
     }
 }

@@ -25,13 +25,13 @@ final class FailureRouter {
     /** The same limit as on a server. */
     private static final int REASON_CHARS_MAX = 300;
 
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Appender appender;
     private final WaitingMessages waiting;
     private final DatabaseClock clock;
 
-    FailureRouter(JdbcTopics jdbcTopics, Appender appender, WaitingMessages waiting, DatabaseClock clock) {
-        this.jdbcTopics = jdbcTopics;
+    FailureRouter(JdbcTopics topics, Appender appender, WaitingMessages waiting, DatabaseClock clock) {
+        this.topics = topics;
         this.appender = appender;
         this.waiting = waiting;
         this.clock = clock;
@@ -44,15 +44,14 @@ final class FailureRouter {
 
     /** Returns the group with its latest settings. */
     Group current(Group group) {
-        return jdbcTopics.current(group);
+        return topics.current(group);
     }
 
     /** @param reason why the handler failed; empty if unknown */
     CompletableFuture<Void> deadLetter(StoredMessage message, Group group, String reason) {
-        return jdbcTopics
-                .getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
-                .thenCompose(jdbcTopic -> appender.append(
-                        jdbcTopic.partitions().get(0),
+        return topics.getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
+                .thenCompose(topic -> appender.append(
+                        topic.partitions().get(0),
                         List.of(copy(
                                 message,
                                 Map.of(
@@ -61,7 +60,7 @@ final class FailureRouter {
                                         PropertyNames.DEAD_LETTER_RETRIES,
                                         Integer.toString(message.attempt() - 1)),
                                 reason))))
-                .thenAccept(appendPosition -> {});
+                .thenAccept(position -> {});
     }
 
     /**
@@ -85,16 +84,15 @@ final class FailureRouter {
 
     /** Schedules redelivery through the group's retry topic. */
     CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay, String reason) {
-        RowOrigin rowOrigin = (RowOrigin) message.origin();
+        RowOrigin origin = (RowOrigin) message.origin();
         Map<String, String> own = Map.of(
                 PropertyNames.RECONSUME_TIME,
                 Integer.toString(message.attempt()),
                 PropertyNames.ORIGIN_MESSAGE_ID,
-                rowOrigin.first());
-        return jdbcTopics
-                .getOrCreate(JdbcNames.RETRY_PREFIX + group.name())
-                .thenCompose(jdbcTopic -> waiting.put(
-                        jdbcTopic.parts().get(0).id(),
+                origin.first());
+        return topics.getOrCreate(JdbcNames.RETRY_PREFIX + group.name())
+                .thenCompose(topic -> waiting.put(
+                        topic.parts().get(0).id(),
                         clock.nowMs() + delay.toMillis(),
                         Optional.empty(),
                         copy(message, own, reason)))

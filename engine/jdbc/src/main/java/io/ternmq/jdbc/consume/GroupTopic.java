@@ -145,14 +145,14 @@ final class GroupTopic {
     /** Returns the heap that prefetched and unacknowledged messages take. */
     synchronized long heldBytes() {
         return owned.values().stream()
-                .mapToLong(each -> each.partitionCursor.heldBytes())
+                .mapToLong(each -> each.cursor.heldBytes())
                 .sum();
     }
 
     synchronized long aheadBytes() {
         long bytes = 0;
         for (OwnedPartition each : owned.values()) {
-            bytes += each.partitionCursor.prefetchedBytes();
+            bytes += each.cursor.prefetchedBytes();
         }
         return bytes;
     }
@@ -164,7 +164,7 @@ final class GroupTopic {
         Map<Integer, Long> epochs = new LinkedHashMap<>();
         owned.forEach((part, each) -> {
             if (!each.isRevoked) {
-                epochs.put(part, each.partitionCursor.epoch());
+                epochs.put(part, each.cursor.epoch());
             }
         });
         return epochs;
@@ -176,13 +176,13 @@ final class GroupTopic {
 
     synchronized boolean owns(PartitionCursor cursor) {
         OwnedPartition partition = owned.get(cursor.part());
-        return partition != null && partition.partitionCursor == cursor;
+        return partition != null && partition.cursor == cursor;
     }
 
-    void claimed(JdbcPartition jdbcPartition, PartitionCursor partitionCursor) {
-        OwnedPartition partition = new OwnedPartition(this, context, partitionCursor, jdbcPartition);
+    void claimed(JdbcPartition part, PartitionCursor cursor) {
+        OwnedPartition partition = new OwnedPartition(this, context, cursor, part);
         synchronized (this) {
-            owned.put(jdbcPartition.id(), partition);
+            owned.put(part.id(), partition);
         }
         context.tail().add(partition);
         lanes.onChange(false);
@@ -214,7 +214,7 @@ final class GroupTopic {
         long nowMs = context.time().nowMs();
         owned.forEach((part, each) -> {
             if (each.isRevoked) {
-                revoked.put(part, each.partitionCursor.hasInFlight(nowMs));
+                revoked.put(part, each.cursor.hasInFlight(nowMs));
             }
         });
         return revoked;
@@ -223,9 +223,7 @@ final class GroupTopic {
     /** Returns the final checkpoint of a partition; null if it is no longer owned. */
     synchronized @Nullable ClaimCheckpoint finalCheckpoint(int part) {
         OwnedPartition partition = owned.get(part);
-        return partition == null
-                ? null
-                : partition.partitionCursor.finalCheckpoint().checkpoint();
+        return partition == null ? null : partition.cursor.finalCheckpoint().checkpoint();
     }
 
     /**
@@ -238,7 +236,7 @@ final class GroupTopic {
         List<PartitionCursor.PendingCheckpoint> checkpoints = new ArrayList<>();
         for (OwnedPartition each : owned.values()) {
             PartitionCursor.PendingCheckpoint checkpoint =
-                    each.isRevoked ? null : each.partitionCursor.nextCheckpoint(nowMs, aheadMs);
+                    each.isRevoked ? null : each.cursor.nextCheckpoint(nowMs, aheadMs);
             if (checkpoint != null) {
                 checkpoints.add(checkpoint);
             }
@@ -248,11 +246,11 @@ final class GroupTopic {
 
     /** @param isOurs false if another process has taken over the claim */
     synchronized void onCheckpointed(PartitionCursor.PendingCheckpoint checkpoint, boolean isOurs) {
-        PartitionCursor partitionCursor = checkpoint.progress();
-        partitionCursor.onCheckpointed(checkpoint);
+        PartitionCursor cursor = checkpoint.progress();
+        cursor.onCheckpointed(checkpoint);
         lanes.onChange(false);
-        if (!isOurs && owns(partitionCursor)) {
-            lost(partitionCursor.part());
+        if (!isOurs && owns(cursor)) {
+            lost(cursor.part());
         }
     }
 
@@ -314,8 +312,8 @@ final class GroupTopic {
         boolean isNearMark = false;
         synchronized (this) {
             for (OwnedPartition each : owned.values()) {
-                isLow |= each.partitionCursor.prefetchOffset(OwnedPartition.READ_COUNT) >= 0;
-                isNearMark |= each.partitionCursor.isNearLimit();
+                isLow |= each.cursor.prefetchOffset(OwnedPartition.READ_COUNT) >= 0;
+                isNearMark |= each.cursor.isNearLimit();
             }
         }
         if (isLow) {
@@ -390,29 +388,29 @@ final class GroupTopic {
                 continue;
             }
             int left = receive.request().countMax() - messages.size();
-            JdbcPartition jdbcPartition = each.part();
-            each.partitionCursor.dropBefore(jdbcPartition.begin(), nowMs);
-            for (PartitionCursor.Delivery delivery : each.partitionCursor.receive(
-                    left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
-                StoredMessage message = delivery.row().message(jdbcPartition, delivery.attempt(), group.id());
-                JdbcLeaseHandle jdbcLeaseHandle = new JdbcLeaseHandle(
+            JdbcPartition part = each.part();
+            each.cursor.dropBefore(part.begin(), nowMs);
+            for (PartitionCursor.Delivery delivery :
+                    each.cursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
+                StoredMessage message = delivery.row().message(part, delivery.attempt(), group.id());
+                JdbcLeaseHandle handle = new JdbcLeaseHandle(
                         this,
-                        each.partitionCursor,
+                        each.cursor,
                         delivery.row().pos(),
                         delivery.lease(),
                         nowMs + invisible.toMillis(),
                         delivery.attempt());
-                messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), jdbcLeaseHandle));
+                messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), handle));
             }
-            if (each.partitionCursor.takeRoutingRequest()) {
+            if (each.cursor.takeRoutingRequest()) {
                 lanes.onChange(true);
             }
             if (receive.ordered() && !messages.isEmpty()) { // one ordering group at a time
                 break;
             }
             if (isStrict
-                    && !each.partitionCursor.isFull()
-                    && (each.hasMore || each.isBehind(receive.number()) || each.partitionCursor.isAtLimit())) {
+                    && !each.cursor.isFull()
+                    && (each.hasMore || each.isBehind(receive.number()) || each.cursor.isAtLimit())) {
                 context.tail().wake();
                 break;
             }
@@ -434,12 +432,11 @@ final class GroupTopic {
             if (each.isRevoked) {
                 continue;
             }
-            if (each.partitionCursor.isAtLimit()) {
+            if (each.cursor.isAtLimit()) {
                 context.checkpointRequest().run();
             }
-            lookups.start(
-                    each.partitionCursor, each.part(), each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered));
-            long dueMs = each.partitionCursor.nextDueMs(nowMs);
+            lookups.start(each.cursor, each.part(), each.cursor.missing(nowMs, LOOKED_UP_MAX, ordered));
+            long dueMs = each.cursor.nextDueMs(nowMs);
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
             }
@@ -459,14 +456,14 @@ final class GroupTopic {
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
         for (OwnedPartition each : owned.values()) {
-            PartitionCursor cursor = each.partitionCursor;
+            PartitionCursor cursor = each.cursor;
             if (each.isRevoked) {
                 continue;
             }
             if (lanes.hasOpenLanes() && context.time().holdsLease()) {
                 cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
                 lookups.start(
-                        each.partitionCursor,
+                        each.cursor,
                         each.part(),
                         cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
                 if (cursor.isAtLimit()) {
@@ -483,7 +480,7 @@ final class GroupTopic {
 
     /** Runs an action on each owned partition while holding the lock. */
     synchronized void forEachCursor(Consumer<PartitionCursor> action) {
-        owned.values().forEach(each -> action.accept(each.partitionCursor));
+        owned.values().forEach(each -> action.accept(each.cursor));
     }
 
     /** Completes all pending receives with no messages. */

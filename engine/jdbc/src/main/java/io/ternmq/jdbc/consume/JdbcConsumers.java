@@ -41,7 +41,7 @@ public final class JdbcConsumers implements AutoCloseable {
     private final ClaimRows claims;
     private final OfferRows offers;
     private final JdbcTopics jdbcTopics;
-    private final PartitionAssignor partitionAssignor;
+    private final PartitionAssignor assignor;
     private final FailureRouter failed;
     private final Processes processes;
     private final DetachedLeases detached;
@@ -89,7 +89,7 @@ public final class JdbcConsumers implements AutoCloseable {
         ConsumeTime time =
                 new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.scheduler(), heartbeat);
         this.processes = new Processes(dialect, dependencies.clock(), process, time.lease());
-        this.partitionAssignor = new PartitionAssignor(
+        this.assignor = new PartitionAssignor(
                 dialect,
                 heartbeat,
                 checkpointRequest -> new GroupTopic.Context(
@@ -103,8 +103,8 @@ public final class JdbcConsumers implements AutoCloseable {
                         offers,
                         time,
                         checkpointRequest));
-        this.detached = new DetachedLeases(dependencies, partitionAssignor, failed);
-        this.partitionAssignor.start();
+        this.detached = new DetachedLeases(dependencies, assignor, failed);
+        this.assignor.start();
     }
 
     public DetachedLeases detachedLeases() {
@@ -117,24 +117,23 @@ public final class JdbcConsumers implements AutoCloseable {
      * @param engine provides the end offsets for a group that starts at the latest message
      * @param events notified when members join or leave
      */
-    public CompletableFuture<GroupMember> join(Engine engine, MemberOptions terms, Runnable events) {
+    public CompletableFuture<GroupMember> join(Engine engine, MemberOptions options, Runnable events) {
         Map<String, Predicate<MessageRow>> wanted = new HashMap<>();
-        terms.topics()
+        options.topics()
                 .forEach((topic, filter) ->
-                        wanted.put(topic, RowFilters.by(filter).and(row -> row.isFor(terms.group()))));
+                        wanted.put(topic, RowFilters.by(filter).and(row -> row.isFor(options.group()))));
         String name = process + '-' + memberNumber.incrementAndGet();
         List<CompletableFuture<?>> creations = new ArrayList<>();
-        if (terms.mode() == MemberOptions.Mode.LEASED) {
-            terms.topics().keySet().forEach(topic -> creations.add(jdbcTopics.getOrCreate(topic)));
+        if (options.mode() == MemberOptions.Mode.LEASED) {
+            options.topics().keySet().forEach(topic -> creations.add(jdbcTopics.getOrCreate(topic)));
         }
         return jdbcTopics
-                .getOrCreateGroup(terms.group())
+                .getOrCreateGroup(options.group())
                 .thenCompose(group -> Futures.all(creations)
-                        .thenCompose(created -> LatestStart.skipExisting(engine, terms, Duration.ZERO))
-                        .thenCompose(
-                                begun -> partitionAssignor.join(group, Processes.Registration.of(terms, name), events))
-                        .thenApply(assigned ->
-                                new JdbcMember(name, group, terms, partitionAssignor, failed, assigned, wanted)));
+                        .thenCompose(created -> LatestStart.skipExisting(engine, options, Duration.ZERO))
+                        .thenCompose(begun -> assignor.join(group, Processes.Registration.of(options, name), events))
+                        .thenApply(
+                                assigned -> new JdbcMember(name, group, options, assignor, failed, assigned, wanted)));
     }
 
     /** Returns a group's committed offset; empty if it has never consumed the partition. */
@@ -150,7 +149,7 @@ public final class JdbcConsumers implements AutoCloseable {
 
     /** Completes once the progress of this process's consumers is stored. */
     public CompletableFuture<Boolean> checkpoint() {
-        return partitionAssignor.checkpointAll();
+        return assignor.checkpointAll();
     }
 
     /** Acknowledges a message for a group. It must be unacknowledged, or the next to be delivered. */
@@ -160,7 +159,7 @@ public final class JdbcConsumers implements AutoCloseable {
                         "skipping a message",
                         connection ->
                                 StoredProgress.skip(connection, dialect, group.id(), part.id(), part.begin(), offset)))
-                .thenCompose(skipped -> partitionAssignor.heartbeat());
+                .thenCompose(skipped -> assignor.heartbeat());
     }
 
     /**
@@ -217,13 +216,13 @@ public final class JdbcConsumers implements AutoCloseable {
                             offers.clear(connection, group.id(), part);
                         }
                     }
-                    partitionAssignor.onOffsetsSet(connection, group);
+                    assignor.onOffsetsSet(connection, group);
                 }));
     }
 
     /** Releases all partitions and deregisters this process. */
     @Override
     public void close() {
-        partitionAssignor.close();
+        assignor.close();
     }
 }

@@ -20,8 +20,8 @@ final class JdbcMember implements GroupMember {
 
     private final String name;
     private final Group group;
-    private final MemberOptions terms;
-    private final PartitionAssignor partitionAssignor;
+    private final MemberOptions options;
+    private final PartitionAssignor assignor;
     private final FailureRouter failed;
     private final Map<String, GroupTopic> topics;
     private final Map<String, LaneLeases> inLane = new HashMap<>();
@@ -32,19 +32,19 @@ final class JdbcMember implements GroupMember {
     JdbcMember(
             String name,
             Group group,
-            MemberOptions terms,
-            PartitionAssignor partitionAssignor,
+            MemberOptions options,
+            PartitionAssignor assignor,
             FailureRouter failed,
             Map<String, GroupTopic> topics,
             Map<String, Predicate<MessageRow>> wanted) {
         this.name = name;
         this.group = group;
-        this.terms = terms;
-        this.partitionAssignor = partitionAssignor;
+        this.options = options;
+        this.assignor = assignor;
         this.failed = failed;
         this.topics = new HashMap<>(topics);
         this.wanted = Map.copyOf(wanted);
-        terms.lane()
+        options.lane()
                 .ifPresent(lane -> topics.forEach(
                         (topic, each) -> inLane.put(topic, each.lanes().join(lane))));
     }
@@ -56,14 +56,14 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public List<String> members() {
-        return partitionAssignor.membersOf(terms.group());
+        return assignor.membersOf(options.group());
     }
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
         if (closed) {
             return CompletableFuture.failedFuture(
-                    new ClosedException("the member of '" + terms.group() + "' has left"));
+                    new ClosedException("the member of '" + options.group() + "' has left"));
         }
         GroupTopic topic = topics.get(request.topic());
         Predicate<MessageRow> filter = wanted.get(request.topic());
@@ -74,7 +74,7 @@ final class JdbcMember implements GroupMember {
         LaneLeases ofLane = inLane.get(request.topic());
         MemberLeases leases = ofLane == null ? topic.leases() : ofLane;
         return leases.receive(
-                request, filter, terms.ordered() || failed.current(group).isOrdered());
+                request, filter, options.ordered() || failed.current(group).isOrdered());
     }
 
     private MemberLeases leasesOf(LeasedMessage lease) {
@@ -125,7 +125,7 @@ final class JdbcMember implements GroupMember {
         if (!closed) {
             closed = true;
             inLane.values().forEach(LaneLeases::close);
-            partitionAssignor.leave(name, topics);
+            assignor.leave(name, topics);
         }
     }
 }

@@ -137,8 +137,7 @@ final class LaneLeases implements MemberLeases {
                 messages.add(new LeasedMessage(
                         row.message(part, offer.attempt(), group), until, new LaneLease(this, offer, lease)));
             } else {
-                boolean unused =
-                        context.offers().settle(connection, group, changed(offer, 0, LateAcks.ACKED), lease, 0);
+                context.offers().settle(connection, group, changed(offer, 0, LateAcks.ACKED), lease, 0);
             }
         }
         if (!messages.isEmpty() && !receive.result().complete(messages)) { // it has timed out or was cancelled

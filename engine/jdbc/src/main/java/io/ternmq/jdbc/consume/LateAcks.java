@@ -68,6 +68,6 @@ final class LateAcks {
     void purge(Connection connection, int group, int part) throws SQLException {
         String delete = "DELETE FROM tern_answered WHERE grp = ? AND part = ?"
                 + " AND pos < (SELECT c.done FROM $progress c WHERE c.grp = ? AND c.part = ?)";
-        int unused = dialect.update(connection, delete, group, part, group, part);
+        dialect.update(connection, delete, group, part, group, part);
     }
 }

@@ -27,7 +27,7 @@ final class MessageLookups {
     }
 
     /** Starts a lookup, unless the partition has one running. */
-    void start(PartitionCursor cursor, JdbcPartition jdbcPartition, List<UnackedMessage> missing) {
+    void start(PartitionCursor cursor, JdbcPartition part, List<UnackedMessage> missing) {
         if (missing.isEmpty() || !running.add(cursor)) {
             return;
         }
@@ -37,9 +37,9 @@ final class MessageLookups {
         CompletableFuture<Boolean> unused = context.reading()
                 .submit("looking up messages of '" + topic.topic() + "'", connection -> {
                     for (long pos : positions) {
-                        rows.put(pos, context.log().one(connection, jdbcPartition, pos));
+                        rows.put(pos, context.log().one(connection, part, pos));
                     }
-                    return context.lateAcks().find(connection, topic.group().id(), jdbcPartition.id(), positions);
+                    return context.lateAcks().find(connection, topic.group().id(), part.id(), positions);
                 })
                 .handle((lateAcks, failure) -> {
                     synchronized (topic) {
@@ -59,20 +59,20 @@ final class MessageLookups {
     }
 
     private void lookedUp(
-            PartitionCursor partitionCursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
-        UnackedMessage message = partitionCursor.open(pos);
+            PartitionCursor cursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
+        UnackedMessage message = cursor.open(pos);
         if (message == null) {
             return;
         }
         if (row == null || (message.isForeign && lateAck != null && lateAck.untilMs() == LateAcks.ACKED)) {
-            partitionCursor.done(pos); // deleted by retention, or acknowledged by another process
+            cursor.done(pos); // deleted by retention, or acknowledged by another process
             return;
         }
-        partitionCursor.load(message, row);
-        topic.lanes().onChange(partitionCursor.takeRoutingRequest());
+        cursor.load(message, row);
+        topic.lanes().onChange(cursor.takeRoutingRequest());
         if (message.isForeign && message.dueMs <= context.time().nowMs()) {
             if (lateAck != null && lateAck.untilMs() > context.time().nowMs()) {
-                partitionCursor.release(message, lateAck.untilMs(), lateAck.attempt());
+                cursor.release(message, lateAck.untilMs(), lateAck.attempt());
             } else {
                 message.isForeign = false;
             }

@@ -22,7 +22,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
 
     private final GroupTopic topic;
     private final GroupTopic.Context context;
-    final PartitionCursor partitionCursor;
+    final PartitionCursor cursor;
     boolean isRevoked;
 
     /** The receive count at the start of the running fetch, and at the start of the last completed fetch. */
@@ -31,27 +31,23 @@ final class OwnedPartition implements LogPoller.Subscriber {
     long fetchedAfter;
     boolean hasMore;
 
-    private JdbcPartition jdbcPartition;
+    private JdbcPartition part;
 
-    OwnedPartition(
-            GroupTopic topic,
-            GroupTopic.Context context,
-            PartitionCursor partitionCursor,
-            JdbcPartition jdbcPartition) {
+    OwnedPartition(GroupTopic topic, GroupTopic.Context context, PartitionCursor cursor, JdbcPartition part) {
         this.topic = topic;
         this.context = context;
-        this.partitionCursor = partitionCursor;
-        this.jdbcPartition = jdbcPartition;
+        this.cursor = cursor;
+        this.part = part;
     }
 
     /** Returns the current partition metadata, or the last known metadata if the topic was deleted. */
     JdbcPartition part() {
         JdbcTopic known = context.topics().cached(topic.topic());
-        int no = jdbcPartition.partition().id();
-        if (known != null && no < known.parts().size() && known.parts().get(no).id() == jdbcPartition.id()) {
-            jdbcPartition = known.parts().get(no);
+        int no = part.partition().id();
+        if (known != null && no < known.parts().size() && known.parts().get(no).id() == part.id()) {
+            part = known.parts().get(no);
         }
-        return jdbcPartition;
+        return part;
     }
 
     @Override
@@ -66,15 +62,15 @@ final class OwnedPartition implements LogPoller.Subscriber {
     @Override
     public long heldBytes() {
         synchronized (topic) {
-            return partitionCursor.heldBytes();
+            return cursor.heldBytes();
         }
     }
 
     /** Returns -1 if nothing more should be prefetched. */
     private long fetchOffset() {
-        boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
+        boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && cursor.prefetchedBytes() > 0;
         boolean isAllowed = context.tail().limit().allows(topic::heldBytes);
-        return isRevoked || isEnough || !isAllowed ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        return isRevoked || isEnough || !isAllowed ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
     /** Returns whether messages that were stored before a receive began may not have been fetched yet. */
@@ -85,8 +81,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
     /** Returns whether it has messages that can be delivered after a checkpoint or a lookup. */
     boolean isLoading(long nowMs) {
         return !isRevoked
-                && (partitionCursor.isAtLimit()
-                        || !partitionCursor.missing(nowMs, 1, false).isEmpty());
+                && (cursor.isAtLimit() || !cursor.missing(nowMs, 1, false).isEmpty());
     }
 
     @Override
@@ -103,9 +98,9 @@ final class OwnedPartition implements LogPoller.Subscriber {
     }
 
     @Override
-    public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
+    public void onRows(FetchRange range, List<MessageRow> rows) {
         synchronized (topic) {
-            partitionCursor.read(fetchRange.from(), rows);
+            cursor.read(range.from(), rows);
         }
         topic.lanes().onChange(false);
         topic.serve();

@@ -53,7 +53,7 @@ final class PartitionAssignor {
 
     private final Session session;
     private final Dialect dialect;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Processes processes;
     private final ClaimRows rows;
     private final GroupTopic.Context context;
@@ -73,7 +73,7 @@ final class PartitionAssignor {
         this.context = contextFactory.apply(this::requestCheckpoint);
         this.session = context.checkpointing();
         this.dialect = dialect;
-        this.jdbcTopics = context.topics();
+        this.topics = context.topics();
         this.processes = context.processes();
         this.rows = new ClaimRows(dialect);
         this.heartbeatInterval = heartbeatInterval;
@@ -227,15 +227,15 @@ final class PartitionAssignor {
     private boolean heartbeat(Connection connection) throws SQLException {
         Map<String, Set<String>> before = others();
         processes.heartbeat(connection, joined());
-        jdbcTopics.refresh(connection);
+        topics.refresh(connection);
         for (Processes.Registration each : joined()) {
             if (each.mode() != MemberOptions.Mode.LEASED) {
-                jdbcTopics.refreshGroup(connection, each.group());
+                topics.refreshGroup(connection, each.group());
             }
         }
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
-            jdbcTopics.refreshGroup(connection, each.group().name());
+            topics.refreshGroup(connection, each.group().name());
             isBelowShare |= balance(connection, each);
             each.lanes().onHeartbeat(processes.hasOpenLanes(each.group().name(), each.topic()));
             each.serve(); // resume delivery, which is paused while heartbeats fail
@@ -294,26 +294,25 @@ final class PartitionAssignor {
         return left > 0;
     }
 
-    private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition jdbcPartition)
-            throws SQLException {
-        ClaimRows.Claimed claimed = rows.claim(
-                connection, groupTopic.group().id(), jdbcPartition.id(), jdbcPartition.begin(), processes.id());
+    private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition part) throws SQLException {
+        ClaimRows.Claimed claimed =
+                rows.claim(connection, groupTopic.group().id(), part.id(), part.begin(), processes.id());
         if (claimed == null) {
             return false;
         }
-        OffsetRange range = context.log().range(connection, jdbcPartition);
+        OffsetRange range = context.log().range(connection, part);
         if (claimed.checkpoint().committed() > range.end()) {
             LOG.warn(
                     "Group '{}' had committed offset {} of {}, which now ends at {}: the database has lost "
                             + "commits, as in a failover",
                     groupTopic.group().name(),
                     claimed.checkpoint().committed(),
-                    jdbcPartition.partition(),
+                    part.partition(),
                     range.end());
         }
-        PartitionCursor partitionCursor =
+        PartitionCursor cursor =
                 new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
-        groupTopic.claimed(jdbcPartition, partitionCursor);
+        groupTopic.claimed(part, cursor);
         checkpoint(connection, groupTopic);
         return true;
     }
@@ -429,8 +428,7 @@ final class PartitionAssignor {
             return true;
         });
         try {
-            boolean unused =
-                    leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
+            leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             LOG.warn(
                     "Failed to release partitions; other processes take them over after the heartbeat timeout: {}",

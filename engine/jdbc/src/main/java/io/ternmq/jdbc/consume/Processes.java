@@ -163,7 +163,7 @@ final class Processes {
             String insert = "INSERT INTO tern_process (id, until, members) VALUES (?, $now + ?, ?)";
             dialect.insertIfAbsent(connection, insert, id, lease.toMillis(), text);
         }
-        boolean unused = dialect.heartbeat(connection, id, lease.toMillis());
+        dialect.heartbeat(connection, id, lease.toMillis());
     }
 
     void refresh(Connection connection) throws SQLException {

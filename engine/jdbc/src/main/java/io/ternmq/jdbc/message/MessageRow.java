@@ -68,10 +68,10 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
      * @param attempt the delivery count, to which the retries recorded in the message are added
      * @param group the id of the receiving group; 0 for a read without a group
      */
-    public StoredMessage message(JdbcPartition jdbcPartition, int attempt, int group) {
+    public StoredMessage message(JdbcPartition part, int attempt, int group) {
         Map<String, String> userProperties = new LinkedHashMap<>(all);
         userProperties.keySet().removeIf(ReservedProperties::contains);
-        Partition partition = jdbcPartition.partition();
+        Partition partition = part.partition();
         String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, partition.topic());
         return new StoredMessage(
                 new Partition(topic, partition.broker(), partition.id()),
@@ -83,7 +83,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 attempt + number(all.get(PropertyNames.RECONSUME_TIME)),
                 Instant.ofEpochMilli(sentMs),
                 Instant.ofEpochMilli(storedMs),
-                new RowOrigin(group, jdbcPartition.id(), pos, all));
+                new RowOrigin(group, part.id(), pos, all));
     }
 
     /** Returns how often the message was redelivered before it became this retry or dead letter. */

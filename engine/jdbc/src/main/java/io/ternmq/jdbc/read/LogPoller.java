@@ -39,7 +39,7 @@ public final class LogPoller {
 
     private final Session session;
     private final LogTableReader log;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
@@ -89,13 +89,13 @@ public final class LogPoller {
     public LogPoller(
             Session session,
             LogTableReader log,
-            JdbcTopics jdbcTopics,
+            JdbcTopics topics,
             Scheduler scheduler,
             LongSupplier nanoTime,
             Duration pauseMax) {
         this.session = session;
         this.log = log;
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
@@ -288,12 +288,12 @@ public final class LogPoller {
      */
     private void followLog(List<FetchRange> ranges, long newest) {
         for (FetchRange range : ranges) {
-            JdbcPartition jdbcPartition = range.part();
-            boolean isBehind = jdbcPartition.log() < newest;
-            boolean isPastSpan = range.from() >= jdbcPartition.begin() && !missingSince.isEmpty();
+            JdbcPartition part = range.part();
+            boolean isBehind = part.log() < newest;
+            boolean isPastSpan = range.from() >= part.begin() && !missingSince.isEmpty();
             if (isBehind || isPastSpan) {
-                String topic = jdbcPartition.partition().topic();
-                session.call("refreshing topic '" + topic + "'", connection -> jdbcTopics.refresh(connection, topic));
+                String topic = part.partition().topic();
+                session.call("refreshing topic '" + topic + "'", connection -> topics.refresh(connection, topic));
             }
         }
     }

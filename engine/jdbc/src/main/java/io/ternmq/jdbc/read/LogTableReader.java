@@ -141,22 +141,20 @@ public final class LogTableReader {
     }
 
     /** Reads one message; null if it was deleted. */
-    public @Nullable MessageRow one(Connection connection, JdbcPartition jdbcPartition, long position)
-            throws SQLException {
-        if (position < jdbcPartition.begin()) {
+    public @Nullable MessageRow one(Connection connection, JdbcPartition part, long position) throws SQLException {
+        if (position < part.begin()) {
             return null;
         }
-        List<MessageRow> rows = read(connection, new FetchRange(jdbcPartition, position, 1));
+        List<MessageRow> rows = read(connection, new FetchRange(part, position, 1));
         return rows.isEmpty() ? null : rows.get(0);
     }
 
     /** Returns a partition's first offset and its exclusive end offset. */
-    public OffsetRange range(Connection connection, JdbcPartition jdbcPartition) throws SQLException {
-        Span last = jdbcPartition.last();
+    public OffsetRange range(Connection connection, JdbcPartition part) throws SQLException {
+        Span last = part.last();
         String select = "SELECT coalesce(max(pos) + 1, ?) FROM " + last.table() + " WHERE part = ?";
-        long end = dialect.number(connection, select, last.begin(), jdbcPartition.id())
-                .orElseThrow();
-        return new OffsetRange(jdbcPartition.begin(), end);
+        long end = dialect.number(connection, select, last.begin(), part.id()).orElseThrow();
+        return new OffsetRange(part.begin(), end);
     }
 
     /**
@@ -165,13 +163,13 @@ public final class LogTableReader {
      *
      * @param timeMs by the database clock
      */
-    public long positionAt(Connection connection, JdbcPartition jdbcPartition, long timeMs) throws SQLException {
-        OffsetRange range = range(connection, jdbcPartition);
+    public long positionAt(Connection connection, JdbcPartition part, long timeMs) throws SQLException {
+        OffsetRange range = range(connection, part);
         long low = range.begin();
         long high = range.end();
         while (low < high) {
             long middle = (low + high) >>> 1;
-            if (storedMs(connection, jdbcPartition, middle) < timeMs) {
+            if (storedMs(connection, part, middle) < timeMs) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -181,10 +179,9 @@ public final class LogTableReader {
     }
 
     /** Returns when a message was stored, by the database clock; {@link Long#MIN_VALUE} if it was deleted. */
-    public long storedMs(Connection connection, JdbcPartition jdbcPartition, long position) throws SQLException {
-        String select =
-                "SELECT stored_at FROM " + jdbcPartition.spanOf(position).table() + " WHERE part = ? AND pos = ?";
-        return dialect.number(connection, select, jdbcPartition.id(), position).orElse(Long.MIN_VALUE);
+    public long storedMs(Connection connection, JdbcPartition part, long position) throws SQLException {
+        String select = "SELECT stored_at FROM " + part.spanOf(position).table() + " WHERE part = ? AND pos = ?";
+        return dialect.number(connection, select, part.id(), position).orElse(Long.MIN_VALUE);
     }
 
     /**
@@ -195,14 +192,13 @@ public final class LogTableReader {
      * @return the message's position, or null if it was not stored
      */
     public @Nullable AppendPosition find(
-            Connection connection, JdbcPartition jdbcPartition, NewMessage message, LongSupplier sentAgoMs)
-            throws SQLException {
+            Connection connection, JdbcPartition part, NewMessage message, LongSupplier sentAgoMs) throws SQLException {
         String lock = "SELECT $now FROM tern_part WHERE id = ? FOR UPDATE";
-        long nowMs = dialect.number(connection, lock, jdbcPartition.id()).orElse(0L);
+        long nowMs = dialect.number(connection, lock, part.id()).orElse(0L);
         // applications may choose ids, so an earlier message may have the same one
         return findSince(
                 connection,
-                jdbcPartition,
+                part,
                 nowMs - sentAgoMs.getAsLong(),
                 "id = ? AND sent_at = ? AND body = ?",
                 message.id(),
@@ -216,21 +212,21 @@ public final class LogTableReader {
      * @param sinceMs by the database clock
      * @return its position, or null if it is not found
      */
-    public @Nullable AppendPosition findSince(
-            Connection connection, JdbcPartition jdbcPartition, String id, long sinceMs) throws SQLException {
-        return findSince(connection, jdbcPartition, sinceMs, "id = ?", NewMessage.idColumn(id));
+    public @Nullable AppendPosition findSince(Connection connection, JdbcPartition part, String id, long sinceMs)
+            throws SQLException {
+        return findSince(connection, part, sinceMs, "id = ?", NewMessage.idColumn(id));
     }
 
     private @Nullable AppendPosition findSince(
-            Connection connection, JdbcPartition jdbcPartition, long sinceMs, String condition, Object... values)
+            Connection connection, JdbcPartition part, long sinceMs, String condition, Object... values)
             throws SQLException {
-        long from = positionAt(connection, jdbcPartition, sinceMs);
-        for (Span span : jdbcPartition.spans()) {
-            if (jdbcPartition.endOf(span) <= from) {
+        long from = positionAt(connection, part, sinceMs);
+        for (Span span : part.spans()) {
+            if (part.endOf(span) <= from) {
                 continue;
             }
-            String select = "SELECT pos, stored_at FROM " + span.table() + " WHERE part = " + jdbcPartition.id()
-                    + " AND pos >= " + from + " AND " + condition + " LIMIT 1";
+            String select = "SELECT pos, stored_at FROM " + span.table() + " WHERE part = " + part.id() + " AND pos >= "
+                    + from + " AND " + condition + " LIMIT 1";
             List<AppendPosition> found = dialect.query(
                     connection, select, row -> new AppendPosition(row.getLong(1), row.getLong(2)), values);
             if (!found.isEmpty()) {

@@ -53,7 +53,7 @@ public final class ExpiredRows {
         if (dialect.version() < 3 || lost.isEmpty()) {
             return;
         }
-        Optional<String> unused = entries.update(connection, SPACE, NAME, stored -> {
+        entries.update(connection, SPACE, NAME, stored -> {
             Map<String, Long> counts = new TreeMap<>();
             parse(stored.orElse(""))
                     .forEach(count -> counts.put(count.group() + ' ' + count.topic(), count.messages()));

@@ -91,8 +91,7 @@ final class PartitionLimits {
     /** Stores a tally that starts at the partition's new first offset. */
     void store(Connection connection, JdbcPartition part, Tally tally) throws SQLException {
         String text = tally.first() + " " + tally.end() + " " + tally.bytes();
-        Optional<String> unused =
-                entries.update(connection, SIZES, Integer.toString(part.id()), old -> Optional.of(text));
+        entries.update(connection, SIZES, Integer.toString(part.id()), old -> Optional.of(text));
     }
 
     /** Reads from one log table only. */

@@ -97,7 +97,7 @@ public final class TopicExpiry {
                 List<Integer> topic = numbers(
                         connection, "SELECT topic FROM tern_part WHERE id = ?", Integer.parseInt(entry.getKey()));
                 if (topic.isEmpty()) {
-                    boolean unused = entries.delete(connection, space, entry.getKey(), entry.getValue());
+                    entries.delete(connection, space, entry.getKey(), entry.getValue());
                 } else if (space.equals(TRIMMED)) {
                     ids.addAll(topic);
                 }
@@ -298,7 +298,7 @@ public final class TopicExpiry {
             return false;
         }
         if (dialect.version() >= 3) {
-            Optional<String> unused = entries.update(
+            entries.update(
                     connection, TRIMMED, Integer.toString(row.part().id()), old -> Optional.of(Long.toString(offset)));
         }
         return true;

@@ -59,7 +59,7 @@ public final class Appender {
 
     private final Session session;
     private final Dialect dialect;
-    private final JdbcTopics jdbcTopics;
+    private final JdbcTopics topics;
     private final LogTableReader log;
     private final Wakeups wakeups;
     private final Runnable onStored;
@@ -78,14 +78,14 @@ public final class Appender {
     public Appender(
             Session session,
             Dialect dialect,
-            JdbcTopics jdbcTopics,
+            JdbcTopics topics,
             LogTableReader log,
             Wakeups wakeups,
             Runnable onStored,
             LongSupplier nanoTime) {
         this.session = session;
         this.dialect = dialect;
-        this.jdbcTopics = jdbcTopics;
+        this.topics = topics;
         this.log = log;
         this.wakeups = wakeups;
         this.onStored = onStored;
@@ -108,10 +108,9 @@ public final class Appender {
         for (int tries = 1; !left.isEmpty() && tries <= TRIES_MAX; tries++) {
             Map<Long, List<PendingSend>> byLog = new HashMap<>();
             for (PendingSend each : left) {
-                JdbcPartition jdbcPartition = partOf(each);
-                if (jdbcPartition != null) {
-                    byLog.computeIfAbsent(jdbcPartition.log(), any -> new ArrayList<>())
-                            .add(each);
+                JdbcPartition part = partOf(each);
+                if (part != null) {
+                    byLog.computeIfAbsent(part.log(), any -> new ArrayList<>()).add(each);
                 }
             }
             List<PendingSend> moved = new ArrayList<>();
@@ -126,7 +125,7 @@ public final class Appender {
 
     private @Nullable JdbcPartition partOf(PendingSend send) {
         try {
-            return jdbcTopics.part(send.partition());
+            return topics.part(send.partition());
         } catch (InvalidRequestException e) {
             send.placed().completeExceptionally(e);
             return null;
@@ -135,7 +134,7 @@ public final class Appender {
 
     private void refreshTopic(String topic) {
         try {
-            session.call("refreshing topic '" + topic + "'", connection -> jdbcTopics.refresh(connection, topic));
+            session.call("refreshing topic '" + topic + "'", connection -> topics.refresh(connection, topic));
         } catch (TernMQException e) {
             LOG.debug("Failed to refresh topic '{}': {}", topic, e.toString());
         }
@@ -148,7 +147,7 @@ public final class Appender {
     private List<PendingSend> store(long number, List<PendingSend> batch, int resends) {
         List<PartitionMessage> rows = new ArrayList<>();
         for (PendingSend each : batch) {
-            int part = jdbcTopics.part(each.partition()).id();
+            int part = topics.part(each.partition()).id();
             each.messages().forEach(message -> rows.add(new PartitionMessage(part, message)));
         }
         for (int tries = 1; ; tries++) {
@@ -188,7 +187,7 @@ public final class Appender {
         Map<Integer, Long> next = new HashMap<>();
         wakeups.batch(() -> {
             for (PendingSend each : batch) {
-                int part = jdbcTopics.part(each.partition()).id();
+                int part = topics.part(each.partition()).id();
                 AppendPosition first = firsts.get(part);
                 if (first == null) {
                     moved.add(each);
@@ -217,17 +216,17 @@ public final class Appender {
                 Map<Integer, AppendPosition> found = new HashMap<>();
                 boolean isStored = session.callOnce(connection -> {
                     for (PendingSend each : batch) {
-                        JdbcPartition jdbcPartition = jdbcTopics.part(each.partition());
-                        if (!found.containsKey(jdbcPartition.id())) {
-                            AppendPosition appendPosition = log.find(
+                        JdbcPartition part = topics.part(each.partition());
+                        if (!found.containsKey(part.id())) {
+                            AppendPosition position = log.find(
                                     connection,
-                                    jdbcPartition,
+                                    part,
                                     each.messages().get(0),
                                     () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos) + SLACK_MS);
-                            if (appendPosition == null) {
+                            if (position == null) {
                                 return false;
                             }
-                            found.put(jdbcPartition.id(), appendPosition);
+                            found.put(part.id(), position);
                         }
                     }
                     return true;

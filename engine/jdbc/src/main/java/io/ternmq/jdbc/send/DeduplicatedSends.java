@@ -90,7 +90,7 @@ public final class DeduplicatedSends {
 
     private void store(List<Append> batch) {
         try {
-            boolean unused = appending.call("sending", connection -> store(connection, batch));
+            appending.call("sending", connection -> store(connection, batch));
         } catch (TernMQException e) {
             boolean isOfOneSend = e instanceof BusyException || e instanceof InvalidRequestException;
             if (batch.size() == 1 || !isOfOneSend) {

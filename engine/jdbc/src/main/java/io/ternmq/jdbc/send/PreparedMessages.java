@@ -46,7 +46,7 @@ public final class PreparedMessages {
     public static final long NEVER_MS = 253_402_300_799_999L;
 
     private final WaitingMessages waiting;
-    private final OutboxRelay outboxRelay;
+    private final OutboxRelay relay;
     private final DatabaseClock clock;
     private final Dialect dialect;
     private final JdbcTopics topics;
@@ -54,13 +54,13 @@ public final class PreparedMessages {
 
     public PreparedMessages(
             WaitingMessages waiting,
-            OutboxRelay outboxRelay,
+            OutboxRelay relay,
             DatabaseClock clock,
             Dialect dialect,
             JdbcTopics topics,
             DeduplicatedSends deduplicated) {
         this.waiting = waiting;
-        this.outboxRelay = outboxRelay;
+        this.relay = relay;
         this.clock = clock;
         this.dialect = dialect;
         this.topics = topics;
@@ -70,14 +70,13 @@ public final class PreparedMessages {
     /**
      * Stores an invisible half message.
      *
-     * @param jdbcPartition its destination
+     * @param part its destination
      * @param group the producer group that handles its transaction checks
      */
     public CompletableFuture<HalfMessageHandle> prepare(
-            JdbcPartition jdbcPartition, String group, String id, NewMessage message) {
-        return waiting.put(jdbcPartition.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
-                .thenApply(
-                        seq -> new Half(this, new SendReceipt(id, jdbcPartition.partition(), seq, Optional.empty())));
+            JdbcPartition part, String group, String id, NewMessage message) {
+        return waiting.put(part.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
+                .thenApply(seq -> new Half(this, new SendReceipt(id, part.partition(), seq, Optional.empty())));
     }
 
     private record Half(PreparedMessages owner, SendReceipt receipt) implements HalfMessageHandle {
@@ -104,7 +103,7 @@ public final class PreparedMessages {
                         ? deduplicated.commit(topic.get(), partition, seq, idColumn)
                         : waiting.commit(seq, idColumn))
                 .thenApply(done -> {
-                    outboxRelay.expect();
+                    relay.expect();
                     return done;
                 });
     }
@@ -141,8 +140,8 @@ public final class PreparedMessages {
     }
 
     private void check(Check check, Function<StoredMessage, Decision> checker) {
-        JdbcPartition jdbcPartition = new JdbcPartition(check.part(), check.partition(), List.of());
-        Decision decision = checker.apply(check.row().message(jdbcPartition, 1, 0));
+        JdbcPartition part = new JdbcPartition(check.part(), check.partition(), List.of());
+        Decision decision = checker.apply(check.row().message(part, 1, 0));
         if (decision != Decision.UNKNOWN) {
             CompletableFuture<Boolean> unused =
                     decide(check.partition(), check.row().pos(), check.row().id(), decision);

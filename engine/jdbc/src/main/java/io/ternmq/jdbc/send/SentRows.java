@@ -92,7 +92,7 @@ public final class SentRows {
     /** Makes the engine's own transaction fail rather than wait for an application's transaction that holds an id. */
     void failIfHeld(Connection connection, SentId id) throws SQLException {
         if (dialect.isMySql()) {
-            List<Row> unused = lockOnMySql(connection, List.of(id));
+            lockOnMySql(connection, List.of(id));
         } else {
             dialect.update(connection, "SET LOCAL lock_timeout = '50ms'");
         }

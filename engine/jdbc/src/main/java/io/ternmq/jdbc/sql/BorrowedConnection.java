@@ -37,14 +37,14 @@ public final class BorrowedConnection implements AutoCloseable {
 
     /** Takes ownership of a connection and puts it in auto-commit mode. The connection is closed if this fails. */
     public static BorrowedConnection of(Connection connection) throws SQLException {
-        BorrowedConnection borrowedConnection = new BorrowedConnection(connection);
-        return borrowedConnection.change(() -> {
+        BorrowedConnection borrowed = new BorrowedConnection(connection);
+        return borrowed.change(() -> {
             int timeoutMs = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
-            borrowedConnection.restoring.push(() -> connection.setNetworkTimeout(Runnable::run, timeoutMs));
+            borrowed.restoring.push(() -> connection.setNetworkTimeout(Runnable::run, timeoutMs));
             if (!connection.getAutoCommit()) {
                 connection.setAutoCommit(true);
-                borrowedConnection.restoring.push(() -> connection.setAutoCommit(false));
+                borrowed.restoring.push(() -> connection.setAutoCommit(false));
             }
         });
     }

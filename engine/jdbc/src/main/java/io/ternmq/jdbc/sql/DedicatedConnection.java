@@ -49,14 +49,14 @@ public final class DedicatedConnection implements SessionConnections {
     }
 
     @Override
-    public void release(BorrowedConnection borrowedConnection) {
+    public void release(BorrowedConnection borrowed) {
         if (nanoTime.getAsLong() - openedNanos > LIFETIME_NANOS) {
             disconnect();
         }
     }
 
     @Override
-    public void discard(BorrowedConnection borrowedConnection) {
+    public void discard(BorrowedConnection borrowed) {
         disconnect();
     }
 

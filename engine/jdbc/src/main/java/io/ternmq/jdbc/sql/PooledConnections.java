@@ -98,10 +98,10 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
     }
 
     private void borrow() {
-        BorrowedConnection borrowedConnection = null;
+        BorrowedConnection borrowed = null;
         SQLException failed = null;
         try {
-            borrowedConnection = source.open();
+            borrowed = source.open();
         } catch (SQLException e) {
             failed = e;
         } catch (RuntimeException | Error e) { // last-resort handler: sessions wait for the result
@@ -111,40 +111,40 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
             borrowing = null;
             failure = failed;
             failedNanos = nanoTime.getAsLong();
-            if (borrowedConnection != null) {
-                borrowedNanos.put(borrowedConnection, nanoTime.getAsLong());
+            if (borrowed != null) {
+                borrowedNanos.put(borrowed, nanoTime.getAsLong());
             }
             notifyAll();
         }
-        if (borrowedConnection != null) {
-            release(borrowedConnection);
+        if (borrowed != null) {
+            release(borrowed);
         }
     }
 
     @Override
-    public void release(BorrowedConnection borrowedConnection) {
+    public void release(BorrowedConnection borrowed) {
         synchronized (this) {
-            if (!closed && !isSurplus(borrowedConnection)) {
-                idle.push(borrowedConnection);
+            if (!closed && !isSurplus(borrowed)) {
+                idle.push(borrowed);
                 notifyAll();
                 return;
             }
-            borrowedNanos.remove(borrowedConnection);
+            borrowedNanos.remove(borrowed);
         }
-        borrowedConnection.close();
+        borrowed.close();
     }
 
-    private boolean isSurplus(BorrowedConnection borrowedConnection) {
-        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowedConnection, 0L));
+    private boolean isSurplus(BorrowedConnection borrowed) {
+        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowed, 0L));
     }
 
     /** Also discards the idle connections, since they lead to the same server and are probably broken too. */
     @Override
-    public void discard(BorrowedConnection borrowedConnection) {
+    public void discard(BorrowedConnection borrowed) {
         synchronized (this) {
-            borrowedNanos.remove(borrowedConnection);
+            borrowedNanos.remove(borrowed);
         }
-        borrowedConnection.close();
+        borrowed.close();
         returnIdle();
     }
 

@@ -30,7 +30,7 @@ public final class Session implements AutoCloseable {
     private static final Duration CLOSE_TIME = Duration.ofSeconds(10);
 
     private final String name;
-    private final SessionConnections sessionConnections;
+    private final SessionConnections connections;
     private final Dialect dialect;
     private final BackgroundFailures failures;
     private final LongSupplier nanoTime;
@@ -58,12 +58,12 @@ public final class Session implements AutoCloseable {
 
     public Session(
             String name,
-            SessionConnections sessionConnections,
+            SessionConnections connections,
             Dialect dialect,
             BackgroundFailures failures,
             LongSupplier nanoTime) {
         this.name = name;
-        this.sessionConnections = sessionConnections;
+        this.connections = connections;
         this.failures = failures;
         this.dialect = dialect;
         this.nanoTime = nanoTime;
@@ -150,7 +150,7 @@ public final class Session implements AutoCloseable {
      * @throws SQLException from the driver; the outcome is unknown if {@link SqlFailures#endsConnection}
      */
     public <T> T callOnce(Work<T> work) throws SQLException {
-        BorrowedConnection borrowed = borrowedConnection != null ? borrowedConnection : sessionConnections.acquire();
+        BorrowedConnection borrowed = borrowedConnection != null ? borrowedConnection : connections.acquire();
         borrowedConnection = null;
         boolean isUsable = false;
         try {
@@ -165,9 +165,9 @@ public final class Session implements AutoCloseable {
             throw e;
         } finally {
             if (isUsable) {
-                sessionConnections.release(borrowed);
+                connections.release(borrowed);
             } else {
-                sessionConnections.discard(borrowed);
+                connections.discard(borrowed);
             }
         }
     }
@@ -178,7 +178,7 @@ public final class Session implements AutoCloseable {
      */
     public void acquire() throws SQLException {
         if (borrowedConnection == null) {
-            borrowedConnection = sessionConnections.acquire();
+            borrowedConnection = connections.acquire();
         }
     }
 
@@ -196,7 +196,7 @@ public final class Session implements AutoCloseable {
 
     /** Closes this session's dedicated connection until it is needed again. Session thread only. */
     public void disconnect() {
-        sessionConnections.disconnect();
+        connections.disconnect();
     }
 
     /** Returns true once closing has begun, so that long-running work can stop. */

@@ -12,10 +12,10 @@ public interface SessionConnections {
      */
     BorrowedConnection acquire() throws SQLException;
 
-    void release(BorrowedConnection borrowedConnection);
+    void release(BorrowedConnection borrowed);
 
     /** Closes a broken connection. */
-    void discard(BorrowedConnection borrowedConnection);
+    void discard(BorrowedConnection borrowed);
 
     /** Closes the calling session's dedicated connection, if it has one. */
     default void disconnect() {}

@@ -67,7 +67,7 @@ public final class SharedState {
 
     /** Ends a lease early, if this process holds it. */
     public void release(String lease) {
-        boolean unused = call(lease, connection -> release(connection, lease));
+        call(lease, connection -> release(connection, lease));
     }
 
     /** Like {@link #release(String)}, on the thread that holds the connection. Returns whether the lease was held. */

@@ -74,13 +74,13 @@ public final class JdbcTopics {
 
     /** Returns the cached topic of a partition, or throws like {@link #part}. */
     public JdbcTopic topicOf(Partition partition) {
-        JdbcTopic jdbcTopic = known.get(partition.topic());
-        if (jdbcTopic == null
+        JdbcTopic topic = known.get(partition.topic());
+        if (topic == null
                 || partition.id() < 0
-                || partition.id() >= jdbcTopic.parts().size()) {
+                || partition.id() >= topic.parts().size()) {
             throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
         }
-        return jdbcTopic;
+        return topic;
     }
 
     public CompletableFuture<JdbcTopic> getOrCreate(String name) {
@@ -167,15 +167,15 @@ public final class JdbcTopics {
             insert(connection, name, count);
         }
         dialect.update(connection, "UPDATE tern_topic SET partitions = ? WHERE name = ?", count, name);
-        JdbcTopic jdbcTopic = load(connection, name);
-        if (jdbcTopic != null && !changes.isEmpty()) {
-            topicAttributes.change(connection, jdbcTopic.id(), changes);
-            jdbcTopic = load(connection, name);
+        JdbcTopic topic = load(connection, name);
+        if (topic != null && !changes.isEmpty()) {
+            topicAttributes.change(connection, topic.id(), changes);
+            topic = load(connection, name);
         }
-        if (jdbcTopic == null) {
+        if (topic == null) {
             throw new InvalidRequestException("topic: '" + name + "' was deleted while it was being created");
         }
-        return jdbcTopic;
+        return topic;
     }
 
     private void insert(Connection connection, String name, int count) throws SQLException {
@@ -204,17 +204,17 @@ public final class JdbcTopics {
      */
     public CompletableFuture<Boolean> delete(String name) {
         return session.submit("deleting topic '" + name + "'", connection -> {
-            JdbcTopic jdbcTopic = load(connection, name);
-            if (jdbcTopic == null) {
+            JdbcTopic topic = load(connection, name);
+            if (topic == null) {
                 return false;
             }
-            boolean deleted = dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", jdbcTopic.id()) == 1;
-            for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
-                dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", jdbcPartition.id());
-                dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + jdbcPartition.id());
-                deleteProgress(connection, "part", jdbcPartition.id());
+            boolean deleted = dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", topic.id()) == 1;
+            for (JdbcPartition part : topic.parts()) {
+                dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
+                dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
+                deleteProgress(connection, "part", part.id());
             }
-            topicAttributes.delete(connection, jdbcTopic.id());
+            topicAttributes.delete(connection, topic.id());
             evict(name);
             return deleted;
         });
@@ -223,7 +223,7 @@ public final class JdbcTopics {
     /** Reloads all cached topics, on the thread that holds the connection. */
     public void refresh(Connection connection) throws SQLException {
         for (String name : List.copyOf(known.keySet())) {
-            JdbcTopic unused = load(connection, name);
+            load(connection, name);
         }
     }
 
@@ -250,14 +250,14 @@ public final class JdbcTopics {
         return cache(new JdbcTopic(topic.id(), name, topic.writable(), parts, topic.attributes()));
     }
 
-    private JdbcTopic cache(JdbcTopic jdbcTopic) {
+    private JdbcTopic cache(JdbcTopic topic) {
         if (known.size() >= CACHED_MAX) {
             known.clear();
             writable.clear();
         }
-        known.put(jdbcTopic.name(), jdbcTopic);
-        writable.put(jdbcTopic.name(), CompletableFuture.completedFuture(jdbcTopic.writablePartitions()));
-        return jdbcTopic;
+        known.put(topic.name(), topic);
+        writable.put(topic.name(), CompletableFuture.completedFuture(topic.writablePartitions()));
+        return topic;
     }
 
     private void evict(String name) {
@@ -303,7 +303,7 @@ public final class JdbcTopics {
 
     /** Reloads a group, on the thread that holds the connection. */
     public void refreshGroup(Connection connection, String name) throws SQLException {
-        Group unused = loadGroup(connection, name);
+        loadGroup(connection, name);
     }
 
     /** Returns whether a cached group was paused when it was last loaded. */

@@ -116,7 +116,7 @@ public final class StoredAttributes {
         if (changes.isEmpty()) {
             return;
         }
-        Optional<String> unused = rows.update(connection, space, Integer.toString(id), stored -> {
+        rows.update(connection, space, Integer.toString(id), stored -> {
             Map<String, String> attributes = parse(stored.orElse(""));
             attributes.putAll(changes);
             return attributes.entrySet().stream()
@@ -128,7 +128,7 @@ public final class StoredAttributes {
 
     void delete(Connection connection, int id) throws SQLException {
         if (dialect.version() >= 3) {
-            Optional<String> unused = rows.update(connection, space, Integer.toString(id), stored -> Optional.empty());
+            rows.update(connection, space, Integer.toString(id), stored -> Optional.empty());
         }
     }
 }

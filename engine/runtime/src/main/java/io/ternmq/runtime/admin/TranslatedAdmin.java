@@ -110,7 +110,7 @@ public final class TranslatedAdmin implements Admin {
             Awaiting.get(protocol.putTopic(name, partitions, Map.copyOf(attributes)));
         } else {
             var change = new TopicAdmin.Change(partitions, null, null, null, null, Map.copyOf(attributes));
-            TopicView unused = calls.change(admin -> admin.topics().put(name, change));
+            calls.change(admin -> admin.topics().put(name, change));
         }
     }
 

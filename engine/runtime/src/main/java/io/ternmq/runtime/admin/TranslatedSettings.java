@@ -7,7 +7,6 @@ import io.ternmq.GroupSettings;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.admin.GroupView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import java.time.Duration;
@@ -60,7 +59,7 @@ final class TranslatedSettings {
         if (after.equals(before)) {
             return before;
         }
-        GroupView unused = groups.put(
+        groups.put(
                 name,
                 new GroupAdmin.Change(
                         changed(before.enabled(), after.enabled()),
@@ -79,7 +78,7 @@ final class TranslatedSettings {
             if (rejection.kind() != AdminException.Kind.NOT_FOUND) {
                 throw rejection;
             }
-            GroupView unused = groups.put(name, NO_CHANGE);
+            groups.put(name, NO_CHANGE);
             return groups.settings(name);
         }
     }

@@ -91,20 +91,18 @@ public final class ConsumerRegistry {
                         plan.group(), plan.concurrency() * plan.topics().size());
         Executor executor =
                 ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
-        HandlerInvoker handlerInvoker =
-                new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
+        HandlerInvoker invoker = new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
         List<TopicConsumption> topics = new ArrayList<>();
-        EngineSubscription subscription =
-                new EngineSubscription(engine, plan, member, handlerInvoker, topics, ended -> {
-                    running.remove(ended);
-                    if (ownedPool != null) {
-                        ownedPool.shutdown();
-                    }
-                });
+        EngineSubscription subscription = new EngineSubscription(engine, plan, member, invoker, topics, ended -> {
+            running.remove(ended);
+            if (ownedPool != null) {
+                ownedPool.shutdown();
+            }
+        });
 
         running.add(subscription);
         try {
-            begin(plan, member, handlerInvoker, executor, topics);
+            begin(plan, member, invoker, executor, topics);
         } catch (RuntimeException e) {
             subscription.close();
             throw e;
@@ -118,12 +116,12 @@ public final class ConsumerRegistry {
     private void begin(
             ConsumerPlan plan,
             GroupMember member,
-            HandlerInvoker handlerInvoker,
+            HandlerInvoker invoker,
             Executor executor,
             List<TopicConsumption> topics) {
         if (plan.mode() == MemberOptions.Mode.LEASED) {
             for (TopicPlan topic : plan.topics()) {
-                topics.add(new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor));
+                topics.add(new TopicLeasing(engine, member, plan, topic, invoker, executor));
             }
             topics.forEach(TopicConsumption::resume);
             return;
@@ -131,13 +129,13 @@ public final class ConsumerRegistry {
         List<TopicReading> readings = new ArrayList<>();
         Positions positions = positions(plan);
         for (TopicPlan topic : plan.topics()) {
-            readings.add(new TopicReading(
-                    engine, plan, topic, handlerInvoker, executor, readingOptions(plan, member, positions)));
+            readings.add(
+                    new TopicReading(engine, plan, topic, invoker, executor, readingOptions(plan, member, positions)));
         }
         if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
             Positions all = Positions.ofMember(engine, plan.group(), Start.at(StartAt.EARLIEST));
             readings.add(new TopicReading(
-                    engine, plan, RetryTopic.of(plan), handlerInvoker, executor, readingOptions(plan, member, all)));
+                    engine, plan, RetryTopic.of(plan), invoker, executor, readingOptions(plan, member, all)));
         }
         topics.addAll(readings);
         Awaiting.get(Futures.all(readings.stream().map(TopicReading::begin)));

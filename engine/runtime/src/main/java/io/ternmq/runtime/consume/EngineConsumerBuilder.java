@@ -29,7 +29,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private static final Duration INVISIBLE = Duration.ofSeconds(60);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final ConsumerRegistry consumerRegistry;
+    private final ConsumerRegistry consumers;
     private final String group;
     private final List<TopicPlan> topics = new ArrayList<>();
     private final List<ConsumeInterceptor> interceptors;
@@ -46,9 +46,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private @Nullable AllocationStrategy allocation;
     private @Nullable MembershipListener membership;
 
-    public EngineConsumerBuilder(
-            ConsumerRegistry consumerRegistry, String group, List<ConsumeInterceptor> interceptors) {
-        this.consumerRegistry = consumerRegistry;
+    public EngineConsumerBuilder(ConsumerRegistry consumers, String group, List<ConsumeInterceptor> interceptors) {
+        this.consumers = consumers;
         this.group = group;
         this.interceptors = new ArrayList<>(interceptors);
     }
@@ -81,7 +80,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     @Override
     public ConsumerBuilder answer(String topic, Filter filter, RequestHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        return add(new TopicPlan(topic, filter, 1, consumerRegistry.responder(group, handler)));
+        return add(new TopicPlan(topic, filter, 1, consumers.responder(group, handler)));
     }
 
     @Override
@@ -184,7 +183,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
                     "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to "
                             + "leased messages");
         }
-        return consumerRegistry.start(plan());
+        return consumers.start(plan());
     }
 
     private ConsumerPlan plan() {

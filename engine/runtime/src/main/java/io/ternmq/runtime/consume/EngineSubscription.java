@@ -27,7 +27,7 @@ final class EngineSubscription implements Subscription {
     private final Engine engine;
     private final ConsumerPlan plan;
     private final GroupMember member;
-    private final HandlerInvoker handlerInvoker;
+    private final HandlerInvoker invoker;
     private final List<? extends TopicConsumption> topics;
     private final Consumer<EngineSubscription> whenClosed;
     private final AtomicBoolean hasLeft = new AtomicBoolean();
@@ -39,13 +39,13 @@ final class EngineSubscription implements Subscription {
             Engine engine,
             ConsumerPlan plan,
             GroupMember member,
-            HandlerInvoker handlerInvoker,
+            HandlerInvoker invoker,
             List<? extends TopicConsumption> topics,
             Consumer<EngineSubscription> whenClosed) {
         this.engine = engine;
         this.plan = plan;
         this.member = member;
-        this.handlerInvoker = handlerInvoker;
+        this.invoker = invoker;
         this.topics = topics;
         this.whenClosed = whenClosed;
     }
@@ -97,13 +97,13 @@ final class EngineSubscription implements Subscription {
 
     @Override
     public void close() {
-        boolean unused = close(plan.options().closeTimeout());
+        close(plan.options().closeTimeout());
     }
 
     @Override
     public boolean close(Duration timeout) {
         CompletableFuture<Boolean> ending = beginShutdown(timeout);
-        if (handlerInvoker.isInHandler()) { // a handler cannot wait for itself
+        if (invoker.isInHandler()) { // a handler cannot wait for itself
             CompletableFuture<Boolean> unused = ending.thenApply(this::finishLeaving);
             return false;
         }
@@ -134,7 +134,7 @@ final class EngineSubscription implements Subscription {
      * finished.
      */
     boolean leave(CompletableFuture<Boolean> ending) {
-        return finishLeaving(handlerInvoker.isInHandler() ? ending.getNow(false) : awaitShutdown(ending));
+        return finishLeaving(invoker.isInHandler() ? ending.getNow(false) : awaitShutdown(ending));
     }
 
     private boolean finishLeaving(boolean ended) {

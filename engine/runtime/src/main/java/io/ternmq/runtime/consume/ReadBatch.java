@@ -77,13 +77,13 @@ final class ReadBatch {
             this.to = to;
         }
 
-        void handle(HandlerInvoker handlerInvoker, TopicPlan topic) {
+        void handle(HandlerInvoker invoker, TopicPlan topic) {
             if (isStopping()) {
                 release();
                 return;
             }
             try {
-                handlerInvoker.handle(topic.handler(), response.messages().subList(from, to));
+                invoker.handle(topic.handler(), response.messages().subList(from, to));
             } catch (Throwable failure) {
                 for (int i = from; i < to; i++) {
                     int index = i;

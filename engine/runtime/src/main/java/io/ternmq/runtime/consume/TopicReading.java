@@ -68,13 +68,13 @@ final class TopicReading implements TopicConsumption {
             Engine engine,
             ConsumerPlan plan,
             TopicPlan topic,
-            HandlerInvoker handlerInvoker,
+            HandlerInvoker invoker,
             Executor executor,
             Options options) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
-        this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(handlerInvoker));
+        this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(invoker));
         this.options = options;
         this.refreshOutage = new OutageLog(
                 LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
@@ -298,15 +298,15 @@ final class TopicReading implements TopicConsumption {
 
     private final class Work implements Workers.Work<ReadBatch.Piece> {
 
-        private final HandlerInvoker handlerInvoker;
+        private final HandlerInvoker invoker;
 
-        private Work(HandlerInvoker handlerInvoker) {
-            this.handlerInvoker = handlerInvoker;
+        private Work(HandlerInvoker invoker) {
+            this.invoker = invoker;
         }
 
         @Override
         public void run(ReadBatch.Piece piece) {
-            piece.handle(handlerInvoker, topic);
+            piece.handle(invoker, topic);
         }
 
         @Override

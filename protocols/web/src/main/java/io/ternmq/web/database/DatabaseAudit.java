@@ -2,7 +2,6 @@ package io.ternmq.web.database;
 
 import io.ternmq.Message;
 import io.ternmq.Partition;
-import io.ternmq.SendReceipt;
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
@@ -32,8 +31,7 @@ final class DatabaseAudit {
                 .body(line);
         try {
             Partition first = engine.writable(AuditAdmin.TOPIC).join().get(0);
-            SendReceipt unused = engine.send(first, new OutgoingMessage(ids.next(), message, line))
-                    .join();
+            engine.send(first, new OutgoingMessage(ids.next(), message, line)).join();
         } catch (RuntimeException failure) {
             LOG.warn("Failed to write the audit entry to {}: {}: {}", AuditAdmin.TOPIC, entry, failure.toString());
         }
