@@ -16,23 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads by offset, with long polling. Thread-safe. */
-final class Reads {
-
-    private final EmbeddedShardAccess access;
-    private final ConsumeService consumeService;
-    private final Client application;
-    private final EmbeddedMessageDecoder decoder;
-
-    Reads(
-            EmbeddedShardAccess access,
-            ConsumeService consumeService,
-            Client application,
-            EmbeddedMessageDecoder decoder) {
-        this.access = access;
-        this.consumeService = consumeService;
-        this.application = application;
-        this.decoder = decoder;
-    }
+record Reads(
+        EmbeddedShardAccess access, ConsumeService consumeService, Client application, EmbeddedMessageDecoder decoder) {
 
     CompletableFuture<ReadResponse> read(ReadRequest request) {
         PendingRead read = new PendingRead(request);

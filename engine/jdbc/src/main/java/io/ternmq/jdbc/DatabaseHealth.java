@@ -11,8 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Checks the queue's health by querying the database. Thread-safe. */
-final class DatabaseHealth {
+/**
+ * Checks the queue's health by querying the database. Thread-safe.
+ *
+ * @param writing the session that stores messages
+ * @param querying the session that checkpoints group progress
+ */
+record DatabaseHealth(
+        Session writing,
+        Session querying,
+        Dialect dialect,
+        BackgroundFailures failures,
+        Session.Work<List<String>> idleConsumers) {
 
     /**
      * A message that is overdue by this much is reported as late. Due messages normally reach the log within
@@ -25,29 +35,6 @@ final class DatabaseHealth {
      * a backup that is reading it.
      */
     private static final Duration RETENTION_GRACE = Duration.ofHours(1);
-
-    private final Session writing;
-    private final Session querying;
-    private final Dialect dialect;
-    private final BackgroundFailures failures;
-    private final Session.Work<List<String>> idleConsumers;
-
-    /**
-     * @param writing the session that stores messages
-     * @param querying the session that checkpoints group progress
-     */
-    DatabaseHealth(
-            Session writing,
-            Session querying,
-            Dialect dialect,
-            BackgroundFailures failures,
-            Session.Work<List<String>> idleConsumers) {
-        this.idleConsumers = idleConsumers;
-        this.failures = failures;
-        this.writing = writing;
-        this.querying = querying;
-        this.dialect = dialect;
-    }
 
     /** The future fails if the database is unreachable or read-only; the queue is then down. */
     CompletableFuture<Health> check() {

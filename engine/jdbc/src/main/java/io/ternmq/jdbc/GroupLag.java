@@ -17,21 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Computes consumer group lag. Thread-safe. */
-final class GroupLag {
-
-    private final Session session;
-    private final JdbcTopics topics;
-    private final LogTableReader log;
-    private final JdbcConsumers consumers;
-    private final DatabaseClock clock;
-
-    GroupLag(Session session, JdbcTopics topics, LogTableReader log, JdbcConsumers consumers, DatabaseClock clock) {
-        this.session = session;
-        this.topics = topics;
-        this.log = log;
-        this.consumers = consumers;
-        this.clock = clock;
-    }
+record GroupLag(Session session, JdbcTopics topics, LogTableReader log, JdbcConsumers consumers, DatabaseClock clock) {
 
     CompletableFuture<Lag> of(String group, String topicName) {
         return topics.find(topicName)

@@ -21,8 +21,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Cancels delayed messages by deleting their rows. Thread-safe. */
-final class JdbcRecalls {
+/**
+ * Cancels delayed messages by deleting their rows. Thread-safe.
+ *
+ * @param session a session used only for recalls, because it can block: a transaction may lock a row between the
+ *     probe and the delete
+ */
+record JdbcRecalls(
+        Session session,
+        Dialect dialect,
+        DelayedMessages delayed,
+        LogTableReader log,
+        JdbcTopics topics,
+        Scheduler scheduler) {
 
     /** A message may be moved to the log up to this long before its due time. */
     private static final long EARLY_MS = 1_000;
@@ -41,37 +52,11 @@ final class JdbcRecalls {
      */
     private static final long CLOCK_DRIFT_MS = 5_000;
 
-    private final Session session;
-    private final Dialect dialect;
-    private final DelayedMessages delayed;
-    private final LogTableReader log;
-    private final JdbcTopics topics;
-    private final Scheduler scheduler;
-
     private enum Row {
         ABSENT,
         PRESENT,
         /** Inserted, deleted or being moved by an open transaction. */
         LOCKED
-    }
-
-    /**
-     * @param session a session used only for recalls, because it can block: a transaction may lock a row between the
-     *     probe and the delete
-     */
-    JdbcRecalls(
-            Session session,
-            Dialect dialect,
-            DelayedMessages delayed,
-            LogTableReader log,
-            JdbcTopics topics,
-            Scheduler scheduler) {
-        this.session = session;
-        this.dialect = dialect;
-        this.delayed = delayed;
-        this.log = log;
-        this.topics = topics;
-        this.scheduler = scheduler;
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {

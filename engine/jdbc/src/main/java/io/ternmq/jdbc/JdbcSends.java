@@ -32,32 +32,14 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Chooses how a message is stored, by its delay, its transaction and its topic's attributes. Thread-safe. */
-final class JdbcSends {
-
-    private final JdbcTopics topics;
-    private final Appender appender;
-    private final WaitingMessages waiting;
-    private final DeduplicatedSends deduplicated;
-    private final OutboxRelay relay;
-    private final DatabaseClock databaseClock;
-    private final InstantSource clock;
-
-    JdbcSends(
-            JdbcTopics topics,
-            Appender appender,
-            WaitingMessages waiting,
-            DeduplicatedSends deduplicated,
-            OutboxRelay relay,
-            DatabaseClock databaseClock,
-            InstantSource clock) {
-        this.topics = topics;
-        this.appender = appender;
-        this.waiting = waiting;
-        this.deduplicated = deduplicated;
-        this.relay = relay;
-        this.databaseClock = databaseClock;
-        this.clock = clock;
-    }
+record JdbcSends(
+        JdbcTopics topics,
+        Appender appender,
+        WaitingMessages waiting,
+        DeduplicatedSends deduplicated,
+        OutboxRelay relay,
+        DatabaseClock databaseClock,
+        InstantSource clock) {
 
     /** In a prioritized topic the priority overrides the selected partition, unless the message has an ordering key. */
     JdbcPartition target(Partition selected, Message message) {

@@ -11,13 +11,7 @@ import java.sql.SQLException;
  * The deduplication table {@code tern_once}: records which messages were processed in this database. Immutable; runs
  * on the thread that holds the connection.
  */
-final class OnceRows {
-
-    private final Dialect dialect;
-
-    OnceRows(Dialect dialect) {
-        this.dialect = dialect;
-    }
+record OnceRows(Dialect dialect) {
 
     /** Returns false if the message is already recorded. Blocks while another transaction is inserting it. */
     boolean add(Connection connection, RowOrigin message) {

@@ -13,17 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Checks the health of all brokers. Thread-safe. */
-final class ServerHealth {
-
-    private final Brokers brokers;
-    private final Connections connections;
-    private final long timeoutMs;
-
-    ServerHealth(Brokers brokers, Connections connections, long timeoutMs) {
-        this.brokers = brokers;
-        this.connections = connections;
-        this.timeoutMs = timeoutMs;
-    }
+record ServerHealth(Brokers brokers, Connections connections, long timeoutMs) {
 
     /**
      * Reports down if no broker works. If only some brokers work, reports degraded, since the partitions of the

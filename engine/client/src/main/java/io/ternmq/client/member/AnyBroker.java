@@ -11,15 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Sends a request that any broker can serve, failing over until one responds. Thread-safe. */
-final class AnyBroker {
-
-    private final Connections connections;
-    private final RouteCache routes;
-
-    AnyBroker(Connections connections, RouteCache routes) {
-        this.connections = connections;
-        this.routes = routes;
-    }
+record AnyBroker(Connections connections, RouteCache routes) {
 
     /** Fails if no broker responds, or if one rejects the request. */
     <T> CompletableFuture<T> request(Function<ServerConnection, CompletableFuture<T>> call) {

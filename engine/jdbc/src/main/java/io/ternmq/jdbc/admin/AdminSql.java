@@ -14,18 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * Runs statements for a caller that may block. Each statement borrows a connection separately, so that a long scan does
  * not hold one from the application's pool. Thread-safe.
  */
-final class AdminSql {
+record AdminSql(Session session, Dialect dialect, Duration timeout) {
     private static final String OPERATION = "an admin request";
-
-    private final Session session;
-    private final Dialect dialect;
-    private final Duration timeout;
-
-    AdminSql(Session session, Dialect dialect, Duration timeout) {
-        this.session = session;
-        this.dialect = dialect;
-        this.timeout = timeout;
-    }
 
     <T> T await(CompletableFuture<T> result) {
         return Awaiting.get(result, timeout);

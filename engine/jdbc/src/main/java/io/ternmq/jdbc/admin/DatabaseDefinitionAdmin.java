@@ -19,16 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The topics, groups and schedules of a queue in a database. Alerts belong to a server that runs over it. */
-final class DatabaseDefinitionAdmin implements DefinitionAdmin {
+record DatabaseDefinitionAdmin(AdminContext context, ServerAdmin admin) implements DefinitionAdmin {
     private static final int PARTITIONS = 8;
-
-    private final AdminContext context;
-    private final ServerAdmin admin;
-
-    DatabaseDefinitionAdmin(AdminContext context, ServerAdmin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
 
     @Override
     public Document export() {

@@ -24,17 +24,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
-final class DatabaseGroupAdmin implements GroupAdmin {
+record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     private static final int RETRIES_MAX = 1_000_000;
 
     /** The stored attributes that the admin interface exposes as separate fields. */
     private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
-
-    private final AdminContext context;
-
-    DatabaseGroupAdmin(AdminContext context) {
-        this.context = context;
-    }
 
     @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {

@@ -12,12 +12,7 @@ import java.util.List;
  * The consumers of a queue in a database. Only their names are known, and they cannot be contacted. Producers do not
  * register.
  */
-final class DatabaseMemberAdmin implements MemberAdmin {
-    private final AdminContext context;
-
-    DatabaseMemberAdmin(AdminContext context) {
-        this.context = context;
-    }
+record DatabaseMemberAdmin(AdminContext context) implements MemberAdmin {
 
     @Override
     public List<MemberView> ofGroup(String group) {

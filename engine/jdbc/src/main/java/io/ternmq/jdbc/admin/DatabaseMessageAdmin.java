@@ -13,14 +13,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** The stored messages of a queue in a database. */
-final class DatabaseMessageAdmin implements MessageAdmin {
-    private final AdminContext context;
-    private final Resender resender;
-
-    DatabaseMessageAdmin(AdminContext context, Resender resender) {
-        this.context = context;
-        this.resender = resender;
-    }
+record DatabaseMessageAdmin(AdminContext context, Resender resender) implements MessageAdmin {
 
     @Override
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {

@@ -18,12 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The offsets of groups in a database. A change fences the partition's owner, which resumes at its next heartbeat. */
-final class DatabaseOffsetAdmin implements OffsetAdmin {
-    private final AdminContext context;
-
-    DatabaseOffsetAdmin(AdminContext context) {
-        this.context = context;
-    }
+record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
 
     @Override
     public Reset preview(String group, Target target) {

@@ -24,16 +24,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of a queue in a database. They are always readable and writable, and never compacted. */
-final class DatabaseTopicAdmin implements TopicAdmin {
+record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     static final int READ_WRITE = 6;
 
     private static final String ANY = "any";
-
-    private final AdminContext context;
-
-    DatabaseTopicAdmin(AdminContext context) {
-        this.context = context;
-    }
 
     @Override
     public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {

@@ -14,11 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the groups' progress from their last checkpoints, which are about a second old. Thread-safe. */
-final class GroupProgress {
-    private final AdminSql sql;
-    private final AdminParts parts;
-    private final CatalogReader catalog;
-    private final LogRows rows;
+record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogRows rows) {
 
     /**
      * A group's row for a partition.
@@ -70,13 +66,6 @@ final class GroupProgress {
         Stream<Claim> claims() {
             return partitions.stream().flatMap(lag -> Stream.ofNullable(lag.claim));
         }
-    }
-
-    GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogRows rows) {
-        this.sql = sql;
-        this.parts = parts;
-        this.catalog = catalog;
-        this.rows = rows;
     }
 
     /** Each result is sorted by group and topic. */

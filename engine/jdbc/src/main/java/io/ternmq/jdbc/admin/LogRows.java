@@ -17,12 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the log tables by primary key. Bodies are read last, and only for the messages that are shown. Thread-safe. */
-final class LogRows {
+record LogRows(AdminSql sql) {
     static final byte[] NO_BODY = {};
 
     private static final int LOCATIONS_PER_STATEMENT = 128;
-
-    private final AdminSql sql;
 
     /** The position of one message. */
     record Location(LogRange range, long offset) {
@@ -41,10 +39,6 @@ final class LogRows {
         Window(LogRange range, long from, long to) {
             this(range, from, to, "1 = 1", List.of());
         }
-    }
-
-    LogRows(AdminSql sql) {
-        this.sql = sql;
     }
 
     /** @param text a substring that the database searches for in each body; null for none */

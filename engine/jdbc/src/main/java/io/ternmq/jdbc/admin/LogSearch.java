@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Finds messages by id or key. Neither is indexed, so the database scans the partitions in turn, newest messages
  * first, up to a limit. Thread-safe.
  */
-final class LogSearch {
+record LogSearch(LogRows rows) {
     /** The most messages that one search examines. */
     private static final int SCANNED_MAX = 1_000_000;
 
@@ -37,8 +37,6 @@ final class LogSearch {
 
     /** The characters that some JSON writers escape. */
     private static final Pattern ESCAPED = Pattern.compile("[^\\p{L}\\p{N}_.:@#=-]|[^\\x00-\\uFFFF]");
-
-    private final LogRows rows;
 
     /**
      * What to look for.
@@ -76,10 +74,6 @@ final class LogSearch {
      * @param isCut whether the search reached its limit
      */
     record Found(List<LogEntry> entries, boolean isCut) {}
-
-    LogSearch(LogRows rows) {
-        this.rows = rows;
-    }
 
     /** Searches all partitions in rounds until enough messages are found. Returns at most {@code countMax} messages. */
     Found find(List<LogRange> ranges, Sought sought, int countMax, Predicate<List<LogEntry>> isEnough) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code tern_waiting} along its index on the due time. Thread-safe. */
-final class WaitingRows {
+record WaitingRows(AdminContext context) {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
     /** A search for a topic or an id examines this many windows of delayed messages, which are due soonest. */
@@ -34,8 +34,6 @@ final class WaitingRows {
      * estimate of the database time.
      */
     private static final String DELAYED = "w.half IS NULL AND w.due > (SELECT $now)";
-
-    private final AdminContext context;
 
     /**
      * A delayed or pending transactional message.
@@ -66,10 +64,6 @@ final class WaitingRows {
 
     /** @param isComplete false if there were too many to examine them all */
     record Delayed(List<Waiting> rows, boolean isComplete) {}
-
-    WaitingRows(AdminContext context) {
-        this.context = context;
-    }
 
     /** Returns the first rows that meet a condition, in order of due time. */
     List<Waiting> read(String condition, List<?> values, int countMax) {

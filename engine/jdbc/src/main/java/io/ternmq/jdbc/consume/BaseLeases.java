@@ -13,15 +13,7 @@ import java.util.function.Predicate;
  * the lease is settled in memory, under the {@link GroupTopic}'s lock; otherwise it is settled through the database.
  * Thread-safe.
  */
-final class BaseLeases implements MemberLeases {
-
-    private final GroupTopic topic;
-    private final GroupTopic.Context context;
-
-    BaseLeases(GroupTopic topic, GroupTopic.Context context) {
-        this.topic = topic;
-        this.context = context;
-    }
+record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements MemberLeases {
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(

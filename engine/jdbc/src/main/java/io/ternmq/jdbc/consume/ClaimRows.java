@@ -15,13 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Accesses the rows that hold each group's progress and partition ownership. Immutable; runs on the thread that holds
  * the connection.
  */
-final class ClaimRows {
-
-    private final Dialect dialect;
-
-    ClaimRows(Dialect dialect) {
-        this.dialect = dialect;
-    }
+record ClaimRows(Dialect dialect) {
 
     /**
      * The ownership of a partition.

@@ -6,8 +6,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** The clocks and timeouts used for consumption. Thread-safe. */
-final class ConsumeTime {
+/**
+ * The clocks and timeouts used for consumption. Thread-safe.
+ *
+ * @param heartbeat the heartbeat interval
+ */
+record ConsumeTime(DatabaseClock clock, InstantSource localClock, Scheduler scheduler, Duration heartbeat) {
 
     /** A process loses its partitions after this many missed heartbeats. */
     private static final int MISSED_HEARTBEATS_MAX = 4;
@@ -20,19 +24,6 @@ final class ConsumeTime {
      * due.
      */
     static final Duration CACHE_DELAY_MAX = Duration.ofSeconds(10);
-
-    private final DatabaseClock clock;
-    private final InstantSource localClock;
-    private final Scheduler scheduler;
-    private final Duration heartbeat;
-
-    /** @param heartbeat the heartbeat interval */
-    ConsumeTime(DatabaseClock clock, InstantSource localClock, Scheduler scheduler, Duration heartbeat) {
-        this.clock = clock;
-        this.localClock = localClock;
-        this.scheduler = scheduler;
-        this.heartbeat = heartbeat;
-    }
 
     long nowMs() {
         return clock.nowMs();

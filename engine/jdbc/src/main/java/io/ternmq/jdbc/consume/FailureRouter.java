@@ -20,22 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Routes failed messages to the retry or dead-letter topic. Thread-safe. */
-final class FailureRouter {
+record FailureRouter(JdbcTopics topics, Appender appender, WaitingMessages waiting, DatabaseClock clock) {
 
     /** The same limit as on a server. */
     private static final int REASON_CHARS_MAX = 300;
-
-    private final JdbcTopics topics;
-    private final Appender appender;
-    private final WaitingMessages waiting;
-    private final DatabaseClock clock;
-
-    FailureRouter(JdbcTopics topics, Appender appender, WaitingMessages waiting, DatabaseClock clock) {
-        this.topics = topics;
-        this.appender = appender;
-        this.waiting = waiting;
-        this.clock = clock;
-    }
 
     /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
     boolean isExhausted(StoredMessage message, Group group, int attemptsMax) {

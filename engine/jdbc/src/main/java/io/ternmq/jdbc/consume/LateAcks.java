@@ -11,16 +11,10 @@ import java.util.Map;
  * Stores acks, nacks and lease extensions for messages whose partition has moved to another process, so that the new
  * owner can apply them. Immutable; runs on the thread that holds the connection.
  */
-final class LateAcks {
+record LateAcks(Dialect dialect) {
 
     /** The {@code untilMs} value of an acknowledged message. */
     static final long ACKED = Long.MAX_VALUE;
-
-    private final Dialect dialect;
-
-    LateAcks(Dialect dialect) {
-        this.dialect = dialect;
-    }
 
     /**
      * An ack, nack or lease extension that was made after the partition changed owner.

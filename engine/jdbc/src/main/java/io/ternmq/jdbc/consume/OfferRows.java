@@ -16,14 +16,12 @@ import java.util.stream.IntStream;
  * Accesses {@code tern_offer}, through which the owner of a partition passes messages to the consumers of a lane in any
  * process. Immutable; runs on the thread that holds the connection.
  */
-final class OfferRows {
+record OfferRows(Dialect dialect) {
 
     /** The number of rows in one statement. */
     private static final int ROWS_MAX = 256;
 
     private static final String SELECT = "SELECT part, pos, lane, attempt, until FROM tern_offer WHERE grp = ? AND ";
-
-    private final Dialect dialect;
 
     /**
      * A message that is offered to a lane.
@@ -35,10 +33,6 @@ final class OfferRows {
         private static Offer of(ResultSet row) throws SQLException {
             return new Offer(row.getInt(1), row.getLong(2), row.getString(3), row.getInt(4), row.getLong(5));
         }
-    }
-
-    OfferRows(Dialect dialect) {
-        this.dialect = dialect;
     }
 
     /** Returns whether the schema has the table. */

@@ -20,16 +20,10 @@ import java.util.function.ToIntFunction;
  * <p>Stored functions would need the {@code SUPER} privilege, and {@code allowMultiQueries} makes SQL injection more
  * dangerous.
  */
-final class MySqlProcedures implements MySqlLogWriter {
+record MySqlProcedures(Statements statements) implements MySqlLogWriter {
 
     private static final int NUMBER_DIGITS = 10;
     private static final int OFFSET_DIGITS = 20;
-
-    private final Statements statements;
-
-    MySqlProcedures(Statements statements) {
-        this.statements = statements;
-    }
 
     /** The partitions of a batch in ascending order, which is the order in which every process locks them. */
     private static final class Partitions {

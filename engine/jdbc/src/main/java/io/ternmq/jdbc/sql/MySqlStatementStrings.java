@@ -21,19 +21,13 @@ import java.util.stream.Collectors;
  * Writes to the log of a version 1 schema that has not been upgraded yet. Each transaction is one multi-statement string, so the
  * connection needs {@code allowMultiQueries}. Immutable.
  */
-final class MySqlStatementStrings implements MySqlLogWriter {
+record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWriter {
 
     /**
      * The SQL mode that makes a null in a NOT NULL column an error. A multi-statement string aborts its transaction by
      * causing this error on purpose.
      */
     private static final String STRICT = "STRICT_TRANS_TABLES";
-
-    private final UnaryOperator<String> sql;
-
-    MySqlStatementStrings(UnaryOperator<String> sql) {
-        this.sql = sql;
-    }
 
     @Override
     public void begin(Connection connection) throws SQLException {

@@ -21,15 +21,9 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the admin interface, and reports its rejections and partial results as the API's exceptions. Thread-safe. */
-final class AdminCalls {
+record AdminCalls(Supplier<ServerAdmin> admins) {
 
     private static final int PAGE_SIZE = 100;
-
-    private final Supplier<ServerAdmin> admins;
-
-    AdminCalls(Supplier<ServerAdmin> admins) {
-        this.admins = admins;
-    }
 
     <T> T read(Function<ServerAdmin, T> request) {
         return call(request, false, false).orElseThrow();

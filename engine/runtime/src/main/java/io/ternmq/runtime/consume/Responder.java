@@ -18,21 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a {@link RequestHandler} and returns its result or its failure to the caller. Thread-safe. */
-final class Responder implements BatchHandler {
+record Responder(Engine engine, Converters converters, String group, RequestHandler handler) implements BatchHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
-
-    private final Engine engine;
-    private final Converters converters;
-    private final String group;
-    private final RequestHandler handler;
-
-    Responder(Engine engine, Converters converters, String group, RequestHandler handler) {
-        this.engine = engine;
-        this.converters = converters;
-        this.group = group;
-        this.handler = handler;
-    }
 
     /**
      * Runs the interceptor chain for a request and returns any failure to the caller. This method runs outside the
