@@ -87,7 +87,6 @@ final class ActiveSchedule {
         return new ScheduleStore.Stored(stored.definition(), next.format());
     }
 
-    /** Applies progress that has been stored. */
     void onStored(ScheduleProgress next) {
         progress = next;
         stored = storedWith(next);

@@ -33,7 +33,6 @@ final class CronExpression {
     private final @Nullable BitSet years;
     private final boolean hasWildcardHour;
 
-    /** @param fields the fields of the expression, starting with the seconds field */
     private CronExpression(CronForm form, List<String> fields) {
         this.seconds = CronField.SECOND.parse(fields.get(0));
         this.minutes = CronField.MINUTE.parse(fields.get(1));

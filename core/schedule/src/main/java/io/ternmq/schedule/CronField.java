@@ -11,9 +11,6 @@ import java.util.stream.Stream;
  * One field of a cron expression: its range of values, and the parser for lists, ranges and steps. Errors are {@link
  * IllegalArgumentException}s that name the field and the value.
  *
- * @param name for error messages
- * @param min the smallest value
- * @param max the largest value
  * @param first the value at which {@code *} starts
  * @param period the length of the cycle that a descending range wraps around; 0 if ranges cannot wrap
  * @param names aliases of the values from 1 on

@@ -28,7 +28,6 @@ final class PastTicks {
         return first <= nowMs ? first : Ticks.NEVER;
     }
 
-    /** Returns whether the range contains at least {@code count} ticks. */
     private static boolean hasAtLeast(Ticks ticks, long fromMs, long nowMs, int count) {
         long tick = fromMs;
         for (int i = 0; i < count; i++) {

@@ -78,7 +78,6 @@ public record ScheduleDefinition(
         }
     }
 
-    /** Throws {@link AdminException} if the schedule is invalid. */
     static ScheduleDefinition of(ScheduleAdmin.Schedule schedule) {
         return new ScheduleDefinition(
                 schedule.name(),
@@ -110,7 +109,6 @@ public record ScheduleDefinition(
                 body);
     }
 
-    /** Returns the properties of the message for a fire time. */
     Map<String, String> propertiesAt(long tickMs) {
         Map<String, String> all = new LinkedHashMap<>(properties);
         all.put("SCHEDULE", name);

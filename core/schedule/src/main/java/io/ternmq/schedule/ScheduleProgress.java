@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * The progress of a schedule.
  *
  * @param doneMs all ticks up to this time, in epoch milliseconds, have been handled
- * @param sent the number of messages sent
  * @param last the latest run; null before the first
  */
 record ScheduleProgress(long doneMs, long sent, @Nullable LastRun last) {

@@ -18,7 +18,6 @@ final class ScheduleTable {
 
     private static final int COUNT_MAX = 1_000;
 
-    /** The limit on the total body size of all schedules. */
     private static final long BODIES_BYTES_MAX = 8L * 1024 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleTable.class);
@@ -42,7 +41,6 @@ final class ScheduleTable {
         this.store = store;
     }
 
-    /** Loads the schedules that have changed in the store. */
     void refresh(long nowMs) {
         store.readIfChanged().ifPresent(all -> {
             running.keySet().retainAll(all.keySet());

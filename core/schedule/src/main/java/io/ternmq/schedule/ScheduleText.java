@@ -50,7 +50,6 @@ final class ScheduleText {
         return fields;
     }
 
-    /** Builds a schedule from its fields. Throws if one is missing or invalid. */
     static ScheduleDefinition schedule(String name, Map<String, String> fields) {
         Map<String, String> properties = new LinkedHashMap<>();
         fields.forEach((field, value) -> {

@@ -25,7 +25,6 @@ public sealed interface Timing {
         }
     }
 
-    /** A cron expression with its dialect and time zone. */
     record Cron(String expression, CronForm form, ZoneId zone) implements Timing {}
 
     /**

@@ -14,9 +14,7 @@ import java.util.function.Function;
  *
  * @param compressionThreshold bodies of at least this many bytes are compressed
  * @param producerGroup the group for non-transactional sends
- * @param ioThreads the number of event loops
  * @param limits per connection
- * @param registry the service registry's settings
  */
 record ClientSettings(
         Duration requestTimeout,
@@ -104,9 +102,7 @@ record ClientSettings(
                     .orElseThrow(() -> invalid(name, value, expected));
         }
 
-        /**
-         * Returns the settings whose names start with the prefix. The code that uses these settings validates them.
-         */
+        /** Returns the settings whose names start with the prefix. The code that uses these settings validates them. */
         Map<String, String> withPrefix(String prefix) {
             Map<String, String> found = new HashMap<>(settings);
             found.keySet().removeIf(name -> !name.startsWith(prefix));

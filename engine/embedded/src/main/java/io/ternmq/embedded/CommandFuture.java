@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The result of a command as a future. It completes on the shard thread, so application callbacks must not be attached
  * to it directly; only code of this module may be.
- *
- * @param <T> the result type
  */
 final class CommandFuture<T> extends CompletableFuture<T> implements Outcome<T>, Callback<T> {
 

@@ -18,7 +18,6 @@ import java.time.Duration;
  * shard thread. Thread-safe.
  */
 final class EmbeddedClient implements Client {
-    /** The host address stored in message records. */
     static final HostAddress HOST = HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
     private final String name;

@@ -54,8 +54,6 @@ public final class EmbeddedProvider implements EngineProvider {
      * Opens a queue with a caller-supplied clock.
      *
      * @param address {@code file:DIRECTORY} or {@code mem:}
-     * @param options the application's options
-     * @param time the clock
      * @return the open queue, which closes the clock when it is closed
      */
     public static TernMQ open(Address address, OpenOptions options, EmbeddedTime time) {

@@ -16,7 +16,6 @@ import java.util.function.Function;
 final class EmbeddedSendFuture<T> extends CompletableFuture<T> implements ProduceCallback {
     private final Function<StoredMessages, T> result;
 
-    /** @param result converts the stored messages to the sender's result */
     EmbeddedSendFuture(Function<StoredMessages, T> result) {
         this.result = result;
     }

@@ -80,7 +80,6 @@ final class EmbeddedTopics {
                 .toList();
     }
 
-    /** Returns the topic, creating it if necessary. */
     CompletableFuture<Topic> getOrCreate(String name) {
         Topic existing = find(name);
         if (existing != null) {
@@ -98,7 +97,6 @@ final class EmbeddedTopics {
         }
     }
 
-    /** Returns the group, creating it if necessary. */
     CompletableFuture<GroupConfig> getOrCreateGroup(String name) {
         GroupConfig existing = access.shard().catalog().group(name);
         if (existing != null) {

@@ -11,7 +11,6 @@ final class EngineThread extends Thread {
         setDaemon(true);
     }
 
-    /** Returns whether the current thread is an engine thread. */
     static boolean isCurrent() {
         return Thread.currentThread() instanceof EngineThread;
     }

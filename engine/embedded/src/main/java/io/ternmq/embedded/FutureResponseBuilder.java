@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <S> the sink that receives records
  * @param <T> how the request ended
- * @param <M> the converted message type
- * @param <F> the future's result type
  */
 abstract class FutureResponseBuilder<S, T, M, F> implements ResponseCollector<S, T> {
 

@@ -61,7 +61,6 @@ sealed interface DatabaseAddress {
         return new OfUrl(address.toString(), options);
     }
 
-    /** Connects through the {@link DriverManager}. */
     final class OfUrl implements DatabaseAddress {
         private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(password\\d?=)[^&]+");
         private static final Pattern USER_INFO = Pattern.compile("//[^:/?]*:([^?]+@)");

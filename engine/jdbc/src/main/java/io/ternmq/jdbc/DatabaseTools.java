@@ -26,7 +26,6 @@ public final class DatabaseTools implements AutoCloseable {
     /**
      * Opens a queue, which the caller must close.
      *
-     * @param url a JDBC URL
      * @param settings as for {@link io.ternmq.TernMQBuilder#set}
      * @throws io.ternmq.TernMQException if the queue cannot be opened
      */

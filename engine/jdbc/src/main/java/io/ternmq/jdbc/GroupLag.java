@@ -31,7 +31,6 @@ record GroupLag(Session session, JdbcTopics topics, LogTableReader log, JdbcCons
                                         connection -> lag(connection, topic.get(), positions))));
     }
 
-    /** @param positions the group's position in each partition that it has consumed */
     private Lag lag(Connection connection, JdbcTopic topic, Map<Partition, GroupPosition> positions)
             throws SQLException {
         Lag lag = Lag.NONE;

@@ -93,7 +93,6 @@ public final class JdbcProvider implements EngineProvider {
         return engine(address, options, settings, database -> {});
     }
 
-    /** @param check may reject the database before the engine starts */
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings, Consumer<Database> check) {
         if (options.tls().isPresent()) {
             throw new IllegalArgumentException(

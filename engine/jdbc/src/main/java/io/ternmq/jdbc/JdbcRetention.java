@@ -27,7 +27,6 @@ final class JdbcRetention {
 
     private static final int TABLES_PER_RETENTION = 6;
 
-    /** The duration of the exclusive lease on this task. */
     private static final long LEASE_MS = 60_000;
 
     /**
@@ -68,10 +67,7 @@ final class JdbcRetention {
 
     private record LogRow(long number, long beganMs, long ageMs) {}
 
-    /**
-     * @param process the id of this process
-     * @param truncates whether to empty tables by TRUNCATE instead of DELETE
-     */
+    /** @param truncates whether to empty tables by TRUNCATE instead of DELETE */
     JdbcRetention(Dialect dialect, String process, Duration retention, boolean truncates, LongSupplier nanoTime) {
         this.dialect = dialect;
         this.process = process;

@@ -49,7 +49,6 @@ record JdbcSends(
                 : topic.parts().get(selected.id());
     }
 
-    /** @param systemProperties added to the message's own */
     CompletableFuture<SendReceipt> send(
             Partition selected, OutgoingMessage message, Map<String, String> systemProperties) {
         JdbcPartition part = target(selected, message.message());

@@ -93,7 +93,6 @@ final class OffsetReads implements AutoCloseable {
             return new FetchRange(part(), next, count);
         }
 
-        /** Returns whether any message was found. */
         boolean readNow(Connection connection) throws SQLException {
             topics.refresh(connection, request.partition().topic());
             if (topics.isPaused(request.group())) {

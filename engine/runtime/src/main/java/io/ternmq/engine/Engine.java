@@ -129,7 +129,6 @@ public interface Engine extends AutoCloseable {
                 "once with a " + resource.getClass().getName() + " (expected: an engine over the same database)");
     }
 
-    /** Sends a message without waiting for a response. */
     default void sendOneWay(Partition partition, OutgoingMessage message) {
         var unused = send(partition, message);
     }
@@ -139,7 +138,6 @@ public interface Engine extends AutoCloseable {
      */
     CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message);
 
-    /** Sends a request message. The future completes with the reply. */
     CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout);
 
     /** Replies to a request. The future completes when the reply has been sent. */
@@ -164,11 +162,6 @@ public interface Engine extends AutoCloseable {
         return Optional.empty();
     }
 
-    /**
-     * Cancels a delayed message.
-     *
-     * @param handle the recall handle from its receipt
-     */
     CompletableFuture<RecallResult> recall(String topic, String handle);
 
     /**
@@ -195,7 +188,6 @@ public interface Engine extends AutoCloseable {
         return 0;
     }
 
-    /** Returns the start offset and the exclusive end offset of a partition. */
     CompletableFuture<OffsetRange> range(Partition partition);
 
     /**

@@ -38,7 +38,6 @@ public interface GroupMember extends AutoCloseable {
     /** The number of messages per receive that every engine accepts. */
     int RECEIVE_MAX = 256;
 
-    /** Returns the maximum number of messages per receive. */
     default int receiveMax() {
         return RECEIVE_MAX;
     }

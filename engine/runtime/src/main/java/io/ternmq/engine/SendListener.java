@@ -2,11 +2,7 @@ package io.ternmq.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Receives the outcome of a send, once, on any thread. It must not block.
- *
- * @param <T> the result type
- */
+/** Receives the outcome of a send, once, on any thread. It must not block. */
 @FunctionalInterface
 public interface SendListener<T> {
 

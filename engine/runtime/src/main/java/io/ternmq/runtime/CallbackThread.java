@@ -21,7 +21,6 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackThread.class);
     private static final long CLOSE_SECONDS = 5;
 
-    /** The number of queued callbacks above which new work is rejected. */
     private static final int QUEUED_MAX = 16_384;
 
     /** The count of completed callbacks is made visible to other threads once per this many callbacks. */

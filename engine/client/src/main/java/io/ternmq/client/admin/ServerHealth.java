@@ -26,7 +26,6 @@ record ServerHealth(Brokers brokers, Connections connections, long timeoutMs) {
                 .thenApply(ServerHealth::health);
     }
 
-    /** Whether a broker is working, and its problems. */
     private record BrokerStatus(boolean works, List<String> reasons) {}
 
     private static Health health(List<BrokerStatus> statuses) {

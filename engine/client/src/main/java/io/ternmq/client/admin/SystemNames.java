@@ -7,7 +7,6 @@ import java.util.Set;
 /** System topics and groups, which are hidden from listings. */
 public final class SystemNames {
 
-    /** The topic of the audit log. */
     public static final String AUDIT_TOPIC = "TERN_AUDIT";
 
     private static final Set<String> TOPICS = Set.of(

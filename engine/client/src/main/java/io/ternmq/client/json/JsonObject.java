@@ -147,19 +147,16 @@ public final class JsonObject {
         return members.get(name) instanceof Long number ? number : defaultValue;
     }
 
-    /** Returns a nested object, or an empty one. */
     public JsonObject object(String name) {
         return members.get(name) instanceof JsonObject object ? object : EMPTY;
     }
 
-    /** Returns the elements of an array as strings, or an empty list. */
     public List<String> texts(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream().map(Object::toString).toList()
                 : List.of();
     }
 
-    /** Returns the elements of an array that are objects. */
     public List<JsonObject> objects(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream()

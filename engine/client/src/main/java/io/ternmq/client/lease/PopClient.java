@@ -37,9 +37,7 @@ public final class PopClient {
      */
     public static final int RECEIVE_MAX = 2_560;
 
-    /** The shortest invisible time. */
     private static final Duration INVISIBLE_MIN = Duration.ofMillis(1);
-    /** The delay level that dead-letters a message. */
     private static final int DEAD_LETTER_LEVEL = -1;
 
     private final PopContext context;

@@ -17,7 +17,6 @@ final class RetryTopics {
         return topic.indexOf('+') < 0 ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_RETRY_TOPIC_V2;
     }
 
-    /** Returns the topic that actually stores the message. */
     static String realTopic(char mark, String topic, String group) {
         return switch (mark) {
             case ReceiptHandle.OF_RETRY_TOPIC -> PREFIX + group + '_' + topic;

@@ -61,7 +61,6 @@ public final class ClientRegistration implements ConnectionListener {
 
     private final AtomicLong version = new AtomicLong();
 
-    /** The dependencies; {@code timeoutMs} is the request timeout. */
     public record Parts(
             String clientId, Connections connections, RouteCache routes, EpochClock clock, long timeoutMs) {}
 
@@ -156,7 +155,6 @@ public final class ClientRegistration implements ConnectionListener {
                         .expect(broker))));
     }
 
-    /** One member's registration in a group. */
     public final class Membership {
 
         private final JoinedGroup group;

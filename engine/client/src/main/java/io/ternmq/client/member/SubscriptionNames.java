@@ -10,7 +10,6 @@ import io.ternmq.engine.MemberOptions;
  */
 final class SubscriptionNames {
 
-    /** The prefix of a group's retry topic. */
     static final String RETRY_PREFIX = "%RETRY%";
 
     private static final int TOPIC_CHARS_MAX = 255;

@@ -99,7 +99,6 @@ public final class RecordReader {
         return length;
     }
 
-    /** Decodes one validated record. */
     public StoredMessage message(MessageRecord record) {
         // One pass, because each of the record's accessors would search for its field again.
         DirectBuffer buffer = record.buffer();

@@ -38,7 +38,6 @@ public final class OffsetClient {
                 partition);
     }
 
-    /** Returns a group's committed offset, or empty if it has none. */
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         String what = "fetch the offset of " + group + " in " + partition;
         Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
@@ -52,7 +51,6 @@ public final class OffsetClient {
                 }));
     }
 
-    /** Commits the next offset to consume for each partition. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return Futures.all(offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())));
     }

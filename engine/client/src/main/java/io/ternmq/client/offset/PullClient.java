@@ -32,7 +32,6 @@ public final class PullClient {
     /** The most bytes that a TernMQ server returns for one pull, if asked to. */
     private static final int BYTES_MAX = 512 * 1024;
 
-    /** The maximum timeout of one long poll. */
     private static final long WAIT_MS_MAX = 20_000;
     /**
      * Extra time to wait for the response to a long poll. RocketMQ checks for expired polls only every five seconds,
@@ -55,11 +54,7 @@ public final class PullClient {
         this.followers = new FollowerChoice(nanoClock);
     }
 
-    /**
-     * The messages of a pull, in order, and the offset at which the next pull starts.
-     *
-     * @param <M> the message type
-     */
+    /** The messages of a pull, in order, and the offset at which the next pull starts. */
     public record Found<M>(List<M> messages, long nextOffset) {}
 
     @FunctionalInterface

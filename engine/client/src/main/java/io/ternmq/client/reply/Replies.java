@@ -91,7 +91,6 @@ public final class Replies {
         connections.on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, this::onReply);
     }
 
-    /** Sends a request. The future completes with the reply. */
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
         String correlationId = ACCEPTS_FAILURES + UUID.randomUUID();
         CompletableFuture<StoredMessage> future = new CompletableFuture<>();
@@ -234,7 +233,6 @@ public final class Replies {
         return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Fails all pending requests. */
     public void close() {
         pending.values().forEach(future -> future.completeExceptionally(new ClosedException("the queue is closed")));
     }

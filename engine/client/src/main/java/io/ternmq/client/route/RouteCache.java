@@ -229,7 +229,6 @@ public final class RouteCache {
         return connection;
     }
 
-    /** Returns the connection to an address that a response named. */
     public ServerConnection connection(HostPort address) {
         return connections.to(address);
     }

@@ -40,7 +40,6 @@ public final class RecallClient {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Cancels a delayed message by the handle from its receipt. */
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return handle.startsWith(RESERVED)
                 ? recallOnEveryBroker(topic, handle.substring(RESERVED.length()))

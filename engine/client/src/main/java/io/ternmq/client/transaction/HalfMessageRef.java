@@ -6,7 +6,6 @@ package io.ternmq.client.transaction;
  * @param topic the destination topic
  * @param position its position in the log
  * @param offset its offset in the half-message queue
- * @param id the message id
  * @param transactionId the broker's transaction id, or empty
  */
 record HalfMessageRef(

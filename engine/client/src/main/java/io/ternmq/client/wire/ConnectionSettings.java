@@ -7,7 +7,6 @@ import java.util.Optional;
 /**
  * The settings of all connections.
  *
- * @param ioThreads the number of event loops
  * @param credentials empty to send unsigned requests
  * @param tls empty for plaintext
  */

@@ -48,7 +48,6 @@ public final class Connections implements AutoCloseable {
         context.listeners().add(listener);
     }
 
-    /** Registers the handler for a request code sent by servers. */
     public void on(int code, PushHandler handler) {
         context.pushes().on(code, handler);
     }

@@ -26,7 +26,6 @@ final class InFlightRequests {
         return byOpaque.isEmpty();
     }
 
-    /** Returns whether only long polls are in flight. */
     boolean hasOnlyLongPolls() {
         return longPollCount == byOpaque.size();
     }
@@ -50,7 +49,6 @@ final class InFlightRequests {
         return removed;
     }
 
-    /** Removes the requests that have timed out. */
     void expire(long nowMs, Consumer<Request> onExpired) {
         if (nowMs >= earliestDeadlineMs) {
             earliestDeadlineMs = NEVER;

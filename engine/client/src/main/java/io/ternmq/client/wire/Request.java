@@ -31,7 +31,6 @@ public abstract class Request {
         return true;
     }
 
-    /** Returns whether the request is a long poll. */
     protected boolean isLongPoll() {
         return false;
     }
@@ -51,7 +50,6 @@ public abstract class Request {
      */
     protected abstract void onResponse(@Nullable RemotingFrame response);
 
-    /** Handles a failure to obtain a response. */
     protected abstract void fail(TernMQException failure);
 
     /** Returns the number of original requests: 1 unless this is a batch. */

@@ -57,7 +57,6 @@ public final class WireErrors {
                         .orElse("rejected");
     }
 
-    /** Unwraps a CompletionException. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;

@@ -16,7 +16,6 @@ public final class EmbeddedMessageDecoder {
 
     private final String broker;
 
-    /** @param broker the broker name to report in partitions */
     public EmbeddedMessageDecoder(String broker) {
         this.broker = broker;
     }

@@ -33,7 +33,6 @@ record LogRange(JdbcPartition part, long end) {
         return part.partition() + "/" + offset;
     }
 
-    /** Returns the name of the log table that holds an offset. */
     String table(long offset) {
         return part.spanOf(offset).table();
     }

@@ -22,7 +22,6 @@ record LogRows(AdminSql sql) {
 
     private static final int LOCATIONS_PER_STATEMENT = 128;
 
-    /** The position of one message. */
     record Location(LogRange range, long offset) {
         private List<Long> key() {
             return List.of((long) range.id(), offset);
@@ -95,7 +94,6 @@ record LogRows(AdminSql sql) {
                 .orElseThrow(() -> Rejections.unknownMessage(entry.range().topic(), entry.offsetId()));
     }
 
-    /** Returns the SQL expression for the start of a body. */
     static String truncatedBody(int bytesMax) {
         return bytesMax == Integer.MAX_VALUE ? "body" : "substring(body FROM 1 FOR " + bytesMax + ")";
     }

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * each partition, as {@code id-offset}, separated by dots. Not thread-safe.
  */
 final class LogScan {
-    /** The most partitions in one scan. */
     static final int PARTITIONS_MAX = 512;
 
     /** The most messages that one page examines. */

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * first, up to a limit. Thread-safe.
  */
 record LogSearch(LogRows rows) {
-    /** The most messages that one search examines. */
     private static final int SCANNED_MAX = 1_000_000;
 
     /** The most partitions with messages that one search covers. */

@@ -27,7 +27,6 @@ final class AdaptivePoll {
     private boolean isWoken;
     private boolean isFailing;
 
-    /** The result of one run. */
     enum Outcome {
         PROGRESS,
         WAITING,

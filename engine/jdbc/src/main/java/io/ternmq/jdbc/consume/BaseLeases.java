@@ -21,7 +21,6 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         return topic.receive(request, wanted, ordered);
     }
 
-    /** Applies an outcome to an in-flight message. */
     private interface Settlement {
         void apply(PartitionCursor cursor, UnackedMessage message);
     }

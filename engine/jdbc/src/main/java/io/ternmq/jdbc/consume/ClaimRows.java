@@ -26,7 +26,6 @@ record ClaimRows(Dialect dialect) {
      */
     record Claim(Optional<String> owner, long epoch, long done) {}
 
-    /** Returns a group's claims by partition id. */
     Map<Integer, Claim> of(Connection connection, int group) throws SQLException {
         Statements.RowReader<Map.Entry<Integer, Claim>> claim = row -> Map.entry(
                 row.getInt(1), new Claim(Optional.ofNullable(row.getString(2)), row.getLong(3), row.getLong(4)));
@@ -36,7 +35,6 @@ record ClaimRows(Dialect dialect) {
     /**
      * A group's state in a partition at the time this process claimed the partition.
      *
-     * @param checkpoint the last checkpoint
      * @param checkpointMs when the checkpoint was written
      */
     record Claimed(ClaimCheckpoint checkpoint, long checkpointMs) {}

@@ -6,17 +6,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/**
- * The clocks and timeouts used for consumption. Thread-safe.
- *
- * @param heartbeat the heartbeat interval
- */
+/** The clocks and timeouts used for consumption. Thread-safe. */
 record ConsumeTime(DatabaseClock clock, InstantSource localClock, Scheduler scheduler, Duration heartbeat) {
 
     /** A process loses its partitions after this many missed heartbeats. */
     private static final int MISSED_HEARTBEATS_MAX = 4;
 
-    /** The delay before retrying after a failure. */
     static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /**

@@ -61,7 +61,6 @@ public final class DetachedLeases {
         this.rows = new LateAcks(engine.dialect());
     }
 
-    /** Returns the topics and groups that the leases belong to. */
     public JdbcTopics catalog() {
         return engine.topics();
     }

@@ -30,7 +30,6 @@ record FailureRouter(JdbcTopics topics, Appender appender, WaitingMessages waiti
         return message.attempt() >= Math.max(attemptsMax, current(group).attempts());
     }
 
-    /** Returns the group with its latest settings. */
     Group current(Group group) {
         return topics.current(group);
     }

@@ -11,7 +11,6 @@ import java.util.List;
  */
 public record GroupPosition(long next, List<Long> unacked) {
 
-    /** The position of a group that has consumed nothing. */
     public static final GroupPosition START = new GroupPosition(0, List.of());
 
     public GroupPosition {

@@ -126,14 +126,12 @@ final class GroupTopic {
         return members == 0;
     }
 
-    /** Returns whether messages should be prefetched. */
     synchronized boolean wantsRows() {
         return !pendingReceives.isEmpty()
                 || lanes.hasOpenLanes()
                 || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
     }
 
-    /** Returns the number of receives so far. */
     synchronized long receives() {
         return receives;
     }
@@ -496,7 +494,6 @@ final class GroupTopic {
         lanes.close();
     }
 
-    /** Returns all partitions of the topic. */
     List<JdbcPartition> all() {
         JdbcTopic known = context.topics().cached(topic);
         return known == null ? List.of() : known.parts();

@@ -55,8 +55,6 @@ public final class JdbcConsumers implements AutoCloseable {
      * @param checkpointing the session for checkpoints and heartbeats
      * @param appender stores dead letters
      * @param waiting stores messages that are sent back for retry
-     * @param clock the database clock
-     * @param localClock the local clock
      */
     public record Dependencies(
             Session reading,
@@ -75,7 +73,6 @@ public final class JdbcConsumers implements AutoCloseable {
      * Starts the heartbeat.
      *
      * @param process a unique id of this process; never reused
-     * @param heartbeat the heartbeat interval
      */
     public JdbcConsumers(Dependencies dependencies, String process, Duration heartbeat) {
         this.jdbcTopics = dependencies.topics();
@@ -136,13 +133,11 @@ public final class JdbcConsumers implements AutoCloseable {
                                 assigned -> new JdbcMember(name, group, options, assignor, failed, assigned, wanted)));
     }
 
-    /** Returns a group's committed offset; empty if it has never consumed the partition. */
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return progress(group, row -> OptionalLong.of(row.getLong(3)))
                 .thenApply(offsets -> offsets.getOrDefault(partition, OptionalLong.empty()));
     }
 
-    /** Commits the offsets that a group consumes next. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return set(group, offsets, false);
     }
@@ -182,7 +177,6 @@ public final class JdbcConsumers implements AutoCloseable {
                                         claims.progress(connection, found.get().id(), reader)));
     }
 
-    /** Returns the members of all groups in all processes. */
     public CompletableFuture<List<LiveMember>> subscriptions() {
         return session.submit("listing the members of all groups", connection -> {
             processes.refresh(connection);

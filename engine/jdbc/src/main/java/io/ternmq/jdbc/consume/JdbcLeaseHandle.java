@@ -5,7 +5,6 @@ package io.ternmq.jdbc.consume;
  *
  * @param from the group's state for the topic, which delivered the message
  * @param progress the partition's cursor at the time of delivery
- * @param pos the message's offset
  * @param lease the id of this delivery
  * @param dueMs the lease expiry, by the database clock
  * @param attempt the delivery count

@@ -25,7 +25,6 @@ final class LaneRouting {
     /** Beyond this, the bodies of a partition's messages that wait for the base are evicted. */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
-    /** The offers to insert. */
     final List<Offer> added = new ArrayList<>();
 
     /** The offers to delete: those that are acknowledged or obsolete, or whose lane has closed. */

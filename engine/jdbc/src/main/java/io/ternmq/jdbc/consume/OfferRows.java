@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
  */
 record OfferRows(Dialect dialect) {
 
-    /** The number of rows in one statement. */
     private static final int ROWS_MAX = 256;
 
     private static final String SELECT = "SELECT part, pos, lane, attempt, until FROM tern_offer WHERE grp = ? AND ";
@@ -35,7 +34,6 @@ record OfferRows(Dialect dialect) {
         }
     }
 
-    /** Returns whether the schema has the table. */
     boolean exists() {
         return dialect.version() >= 3;
     }
@@ -89,7 +87,6 @@ record OfferRows(Dialect dialect) {
         }
     }
 
-    /** Returns a lane's first visible offers. */
     List<Offer> visible(Connection connection, int group, JdbcTopic topic, String lane, int countMax)
             throws SQLException {
         // higher partitions were created later, and so have higher ids

@@ -73,7 +73,6 @@ final class PartitionCursor {
     private boolean needsRouting;
     private boolean mayHoldUnfiltered;
 
-    /** A checkpoint that is not yet stored in the database. */
     record PendingCheckpoint(PartitionCursor progress, ClaimCheckpoint checkpoint, long next) {}
 
     /**
@@ -470,7 +469,6 @@ final class PartitionCursor {
                         .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns whether the window of unacknowledged messages is full. */
     boolean isFull() {
         return unacked.size() >= UNACKED_MAX;
     }
@@ -509,7 +507,6 @@ final class PartitionCursor {
         }
     }
 
-    /** Returns the heap that its messages take. */
     long heldBytes() {
         return prefetchedBytes
                 + unacked.values().stream()
@@ -517,7 +514,6 @@ final class PartitionCursor {
                         .sum();
     }
 
-    /** Returns whether any message has an unexpired lease. */
     boolean hasInFlight(long nowMs) {
         return unacked.values().stream().anyMatch(each -> each.lease != 0 && each.dueMs > nowMs);
     }

@@ -148,7 +148,6 @@ final class Processes {
         return id;
     }
 
-    /** Writes the heartbeat and refreshes the list of live processes. */
     void heartbeat(Connection connection, List<Registration> members) throws SQLException {
         String text = String.join("\n", members.stream().map(Registration::text).toList());
         if (!text.equals(registered) || !dialect.heartbeat(connection, id, lease.toMillis())) {
@@ -261,12 +260,10 @@ final class Processes {
                 .toList();
     }
 
-    /** Throws {@link InvalidRequestException} if a member in another process has a different filter. */
     void requireSameFilters(Registration member) {
         others().forEach(member::requireSameFilters);
     }
 
-    /** Returns the names of a group's members in other processes. */
     Set<String> othersIn(String group) {
         return others().filter(each -> each.group().equals(group))
                 .map(Registration::name)
@@ -277,7 +274,6 @@ final class Processes {
         return alive.stream().filter(row -> !row.id().equals(id)).flatMap(row -> row.members().stream());
     }
 
-    /** Returns the members in all live processes. */
     List<LiveMember> subscriptions() {
         return alive.stream()
                 .flatMap(row -> row.members().stream())

@@ -8,7 +8,6 @@ final class UnackedMessage {
 
     final long pos;
 
-    /** The delivery count. */
     int attempts;
 
     /**

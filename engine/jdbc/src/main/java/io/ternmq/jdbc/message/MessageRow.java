@@ -17,11 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A message as stored in a log table.
  *
  * @param pos its offset in the partition
- * @param id the message id
- * @param sentMs when it was sent
- * @param storedMs when it was stored
  * @param all its user and system properties
- * @param body the payload
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never compared
 public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<String, String> all, byte[] body) {
@@ -41,7 +37,6 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
         return of(row.getLong(3), row.getString(4), sentMs, sentMs, row.getString(6), row.getBytes(7));
     }
 
-    /** Returns about how much heap it takes. */
     public long heapBytes() {
         long bytes = ENTRY_BYTES + (long) body.length;
         for (Map.Entry<String, String> property : all.entrySet()) {
@@ -52,12 +47,10 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
         return bytes;
     }
 
-    /** Returns the lane, or an empty string. */
     public String lane() {
         return all.getOrDefault(PropertyNames.LANE, "");
     }
 
-    /** Returns the ordering group, or an empty string. */
     public String orderingGroup() {
         return all.getOrDefault(PropertyNames.SHARDING_KEY, "");
     }

@@ -17,7 +17,6 @@ public final class MessageRows {
     /** The same limit as on a server. */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** The maximum length of a message's properties as JSON. */
     public static final int PROPERTIES_CHARS_MAX = 32_767;
 
     private MessageRows() {}
@@ -31,7 +30,6 @@ public final class MessageRows {
         return of(outgoing, nowMs, Map.of());
     }
 
-    /** Like {@link #of(OutgoingMessage, long)}, with additional system properties. */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs, Map<String, String> systemProperties) {
         Message message = outgoing.message();
         Map<String, String> properties = new LinkedHashMap<>();

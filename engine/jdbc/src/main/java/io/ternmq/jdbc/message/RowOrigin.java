@@ -7,8 +7,6 @@ import java.util.Map;
  * The source of a delivered message, needed to reply to it or send it back.
  *
  * @param group the id of the receiving group; 0 for a read without a group
- * @param part the partition id
- * @param pos its offset
  * @param all its user and system properties
  */
 public record RowOrigin(int group, int part, long pos, Map<String, String> all) {

@@ -2,12 +2,7 @@ package io.ternmq.jdbc.read;
 
 import io.ternmq.jdbc.topic.JdbcPartition;
 
-/**
- * A range of messages to read from a partition.
- *
- * @param from the first offset
- * @param count the maximum number of messages
- */
+/** A range of messages to read from a partition. */
 public record FetchRange(JdbcPartition part, long from, int count) {
     /** Returns the first offset that retention has kept. */
     long begin() {

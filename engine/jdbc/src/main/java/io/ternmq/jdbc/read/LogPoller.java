@@ -61,7 +61,6 @@ public final class LogPoller {
         /**
          * Receives the fetched rows.
          *
-         * @param range the requested range
          * @param rows not empty; the first may be beyond the requested offset if earlier messages were deleted
          */
         void onRows(FetchRange range, List<MessageRow> rows);

@@ -149,7 +149,6 @@ public final class LogTableReader {
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    /** Returns a partition's first offset and its exclusive end offset. */
     public OffsetRange range(Connection connection, JdbcPartition part) throws SQLException {
         Span last = part.last();
         String select = "SELECT coalesce(max(pos) + 1, ?) FROM " + last.table() + " WHERE part = ?";

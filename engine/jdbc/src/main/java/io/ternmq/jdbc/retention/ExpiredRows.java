@@ -26,7 +26,6 @@ public final class ExpiredRows {
     private final Dialect dialect;
     private final EntryRows entries;
 
-    /** The number of a topic's messages that a group has lost. */
     public record Count(String group, String topic, long messages) {}
 
     ExpiredRows(Dialect dialect) {

@@ -27,7 +27,6 @@ final class PartitionSpans {
     private final Dialect dialect;
     private final String select;
 
-    /** A partition's row as it was read. */
     record Row(int topic, JdbcPartition part, String earlier, TopicRetention retention) {
         static Row of(ResultSet row) throws SQLException {
             return new Row(

@@ -64,7 +64,6 @@ public final class TopicExpiry {
         this.log = new LogTableReader(dialect);
     }
 
-    /** Returns the default retention time in this process. */
     public long defaultMs() {
         return defaultMs;
     }

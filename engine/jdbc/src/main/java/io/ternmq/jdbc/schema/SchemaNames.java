@@ -9,11 +9,6 @@ public final class SchemaNames {
 
     private SchemaNames() {}
 
-    /**
-     * Returns the prefix if it is valid.
-     *
-     * @throws IllegalArgumentException otherwise
-     */
     public static String checkedPrefix(String prefix) {
         if (!PREFIX.matcher(prefix).matches()) {
             throw new IllegalArgumentException("prefix: '" + prefix

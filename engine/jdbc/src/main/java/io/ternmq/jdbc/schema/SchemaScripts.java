@@ -17,7 +17,6 @@ final class SchemaScripts {
     /** The oldest schema version that this engine supports. Newer schemas are accepted. */
     static final int VERSION_MIN = 1;
 
-    /** The newest version for each family of databases. */
     private static final Map<String, Integer> NEWEST = new TreeMap<>(Map.of("mysql", 3, "postgresql", 3));
 
     static final Set<String> FAMILIES = NEWEST.keySet();

@@ -251,7 +251,6 @@ public final class Appender {
         wakeups.batch(() -> batch.forEach(each -> each.placed().completeExceptionally(e)));
     }
 
-    /** Fails the sends that are still queued. */
     public void close() {
         queue.failWaiting(new ClosedException("the queue is closed"));
     }

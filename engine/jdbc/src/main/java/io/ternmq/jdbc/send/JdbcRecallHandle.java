@@ -9,7 +9,6 @@ import io.ternmq.InvalidRequestException;
  * @param transaction the id of the application's PostgreSQL transaction in which the message was sent; otherwise 0
  * @param partition the number of the message's partition
  * @param dueMs the original due time, by the database's clock
- * @param id the message id
  */
 public record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, String id) {
 

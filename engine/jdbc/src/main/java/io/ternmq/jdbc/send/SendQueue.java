@@ -17,8 +17,6 @@ import java.util.function.Consumer;
 /**
  * The bounded queue behind group commit: sends that arrive while a batch is being stored form the next batch.
  * Thread-safe.
- *
- * @param <T> a send
  */
 final class SendQueue<T> {
 
@@ -94,7 +92,6 @@ final class SendQueue<T> {
         }
     }
 
-    /** Fails the sends that are still queued. */
     synchronized void failWaiting(TernMQException e) {
         isSubmitted = false;
         while (!waiting.isEmpty()) {

@@ -43,7 +43,6 @@ public final class WaitingMessages {
     /**
      * Stores a message.
      *
-     * @param part the destination partition
      * @param dueMs the due time or, for a half message, the time of its first check
      * @param half the producer group of a half message; empty for a delayed message
      * @return its row key

@@ -23,7 +23,6 @@ public final class BorrowedConnection implements AutoCloseable {
         void run() throws SQLException;
     }
 
-    /** Opens configured connections. Thread-safe. */
     @FunctionalInterface
     public interface Source {
 

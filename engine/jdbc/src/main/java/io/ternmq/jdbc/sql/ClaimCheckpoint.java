@@ -4,7 +4,6 @@ package io.ternmq.jdbc.sql;
  * A checkpoint of a group's progress in a partition, written by the process that owns the partition.
  *
  * @param epoch the epoch of the owner's claim
- * @param committed the committed offset
  * @param limit the delivery limit: nothing at or beyond this offset was delivered
  * @param unacked the unacknowledged messages, in text form
  */

@@ -21,7 +21,6 @@ public interface Dialect extends Statements {
     /** The table name prefix used in the source code; replaced by the configured one. */
     String PREFIX = "tern_";
 
-    /** The primary key of {@code tern_once}. */
     List<String> ONCE_KEY = List.of("grp", "part", "pos");
 
     /** Returns the schema script family: {@code postgresql} or {@code mysql}. */
@@ -35,7 +34,6 @@ public interface Dialect extends Statements {
         return "tern_log_" + log % LOG_TABLES;
     }
 
-    /** Returns the version of the schema that this process uses. */
     int version();
 
     /**
@@ -80,7 +78,6 @@ public interface Dialect extends Statements {
     /**
      * Rejects messages that the server would not accept in one statement.
      *
-     * @param messages that must be stored together
      * @throws io.ternmq.InvalidRequestException naming the server's limit
      */
     default void checkSize(List<NewMessage> messages) {}

@@ -10,14 +10,11 @@ import java.util.Base64;
  * A message to be appended to the log.
  *
  * @param id the message id as {@link #idColumn} returns it
- * @param sentMs when it was sent
  * @param props its properties as JSON
- * @param body the payload
  */
 @SuppressWarnings("ArrayRecordComponent") // created for one send, never compared
 public record NewMessage(String id, long sentMs, String props, byte[] body) {
 
-    /** The fixed overhead of a row. */
     private static final int ROW_BYTES = 64;
 
     private static final int ID_BYTES_MAX = 64;
@@ -37,7 +34,6 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
         }
     }
 
-    /** Returns the approximate row size. */
     public long sizeBytes() {
         return (long) ROW_BYTES + props.length() + body.length;
     }

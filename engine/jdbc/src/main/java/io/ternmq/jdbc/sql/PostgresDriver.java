@@ -40,7 +40,6 @@ public final class PostgresDriver {
      * Detects a connection pooler such as PgBouncer. The process id that a pooler announces at login differs from the
      * id of the server process that runs the queries.
      *
-     * @param connection to any database
      * @return false for a direct connection, and for other databases
      * @throws SQLException when the connection is broken
      */

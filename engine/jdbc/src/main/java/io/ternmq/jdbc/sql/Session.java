@@ -38,11 +38,7 @@ public final class Session implements AutoCloseable {
     private @Nullable BorrowedConnection borrowedConnection;
     private volatile boolean closed;
 
-    /**
-     * A unit of work on a connection in auto-commit mode.
-     *
-     * @param <T> the result type
-     */
+    /** A unit of work on a connection in auto-commit mode. */
     @FunctionalInterface
     public interface Work<T> {
 
@@ -50,7 +46,6 @@ public final class Session implements AutoCloseable {
         T run(Connection connection) throws SQLException;
     }
 
-    /** Work without a result. */
     @FunctionalInterface
     public interface Action {
         void run(Connection connection) throws SQLException;

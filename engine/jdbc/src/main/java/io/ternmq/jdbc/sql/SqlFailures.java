@@ -29,7 +29,6 @@ public final class SqlFailures {
 
     private SqlFailures() {}
 
-    /** Returns whether the user lacks a privilege. */
     public static boolean isForbidden(SQLException e) {
         return state(e).equals("42501") || FORBIDDEN_CODES.contains(e.getErrorCode());
     }
@@ -47,7 +46,6 @@ public final class SqlFailures {
         return e.getErrorCode() == 1153 || e.getClass().getSimpleName().equals("PacketTooBigException");
     }
 
-    /** Returns whether an insert found its key taken. */
     public static boolean isDuplicateKey(SQLException e) {
         return state(e).equals("23505") || e.getErrorCode() == 1062;
     }
@@ -76,11 +74,6 @@ public final class SqlFailures {
                 || e instanceof SQLRecoverableException;
     }
 
-    /**
-     * Translates a driver exception to an API exception.
-     *
-     * @param operation the operation that failed
-     */
     public static TernMQException of(String operation, SQLException e) {
         if (isTooLarge(e)) {
             return new InvalidRequestException(

@@ -13,11 +13,7 @@ import java.util.Optional;
 /** Translates portable SQL for one database and runs it. Thread-safe. */
 public interface Statements {
 
-    /**
-     * Converts the current row of a result.
-     *
-     * @param <T> the result type
-     */
+    /** Converts the current row of a result. */
     @FunctionalInterface
     interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
@@ -31,7 +27,6 @@ public interface Statements {
      */
     String sql(String text);
 
-    /** Makes an {@code INSERT INTO} statement ignore duplicate keys. */
     String ignoringDuplicates(String insert);
 
     /** Returns the number of rows that matched. */

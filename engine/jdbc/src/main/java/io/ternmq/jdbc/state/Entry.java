@@ -9,7 +9,6 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record Entry(String name, String value, long version) {
 
-    /** The version of an entry that does not exist. */
     public static final long ABSENT = 0;
 
     public static long newVersion() {

@@ -16,7 +16,6 @@ public final class JdbcNames {
 
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
-    /** The topic for responses to requests. */
     public static final String REPLIES = "%REPLY%";
 
     private static final int TOPIC_CHARS_MAX = 127;
@@ -24,7 +23,6 @@ public final class JdbcNames {
 
     private JdbcNames() {}
 
-    /** Throws {@link InvalidRequestException} if the name is invalid. */
     public static void checkTopic(String topic) {
         check("topic", topic, isOfGroup(topic) ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
     }

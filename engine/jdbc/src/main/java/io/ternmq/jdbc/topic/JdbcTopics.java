@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcTopics {
 
-    /** The broker name in all partitions of a database queue. */
     public static final String BROKER = "database";
 
     /** Retries after the first delivery. */
@@ -139,7 +138,6 @@ public final class JdbcTopics {
                 "putting topic '" + name + "'", connection -> put(connection, name, count, attributes, true));
     }
 
-    /** @throws InvalidRequestException if a topic's name or partition count is invalid */
     public static void check(String name, int count) {
         JdbcNames.checkTopic(name);
         if (count < 1 || count > PARTITIONS_MAX) {
@@ -147,7 +145,6 @@ public final class JdbcTopics {
         }
     }
 
-    /** Returns the partition count of auto-created topics. */
     public int defaultPartitions() {
         return partitions;
     }

@@ -60,7 +60,6 @@ public final class StoredAttributes {
         return attributes;
     }
 
-    /** @throws InvalidRequestException if a name or a value is invalid */
     public void check(Map<String, String> changes) {
         changes.forEach((name, value) -> {
             String problem = value.isEmpty() ? null : problem(name, value);

@@ -161,7 +161,6 @@ final class PartitionLoop {
         return paused || stopping;
     }
 
-    /** Called when all handlers of the current batch have finished. */
     private void onBatchFinished() {
         boolean ends;
         boolean whole;

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A FIFO queue to which items are added in lists. They are still removed one by one, so that a slow item delays no
  * other, at the cost of one atomic increment each. Thread-safe.
- *
- * @param <P> the item type
  */
 final class RunQueue<P> {
     private final Queue<ItemRun<P>> runs = new ConcurrentLinkedQueue<>();

@@ -30,7 +30,6 @@ final class TopicReading implements TopicConsumption {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicReading.class);
 
-    /** The interval between refreshes of the partition list. */
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(20);
 
     /** The refresh interval while the topic does not exist. */
@@ -95,7 +94,6 @@ final class TopicReading implements TopicConsumption {
         return refresh();
     }
 
-    /** Refreshes the partition list and the assignment. */
     CompletableFuture<Void> refresh() {
         return engine.readable(topic.topic())
                 .thenCompose(partitions -> options.positions()

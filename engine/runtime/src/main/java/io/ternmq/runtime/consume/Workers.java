@@ -18,8 +18,6 @@ import java.util.function.LongSupplier;
  * <p>To be fair to other users of the executor, a worker periodically yields: it ends its turn and resubmits itself to
  * the executor. A worker also yields immediately after an interrupt, so that the interrupt does not affect the next
  * item.
- *
- * @param <P> the item type
  */
 final class Workers<P> {
 
@@ -42,11 +40,6 @@ final class Workers<P> {
     private final RunQueue<P> queue = new RunQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    /**
-     * Processes work items.
-     *
-     * @param <P> the item type
-     */
     interface Work<P> {
 
         /** Processes an item. Must not throw. */
@@ -69,7 +62,6 @@ final class Workers<P> {
         wakeOne();
     }
 
-    /** Removes and returns all queued items. */
     List<P> drain() {
         List<P> all = new ArrayList<>();
         for (P piece = queue.poll(); piece != null; piece = queue.poll()) {
@@ -78,7 +70,6 @@ final class Workers<P> {
         return all;
     }
 
-    /** Returns whether the executor has been shut down. */
     boolean isShutdown() {
         return executor instanceof ExecutorService service && service.isShutdown();
     }

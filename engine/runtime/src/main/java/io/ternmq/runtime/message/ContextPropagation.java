@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContextPropagation {
 
-    /** The W3C Trace Context header. */
     static final String TRACE_PARENT = "traceparent";
 
     private static final String TRACE_STATE = "tracestate";

@@ -66,7 +66,6 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
      */
     record Plan(String topic, String group, Filter filter, Positions positions, boolean commits) {}
 
-    /** A pending long poll on a partition. */
     private record PendingPoll(long offset, int countMax, CompletableFuture<ReadResponse> response) {}
 
     EngineReader(Engine engine, Converters converters, OpenReceivers openReceivers, Plan plan) {

@@ -71,7 +71,6 @@ public final class Positions {
         return new Positions(engine, new LocalOffsets(engine, new OffsetsFile(file)), false, start);
     }
 
-    /** Stores offsets in memory only. */
     public static Positions inMemory(Engine engine, Start start) {
         return new Positions(engine, new LocalOffsets(engine, null), false, start);
     }

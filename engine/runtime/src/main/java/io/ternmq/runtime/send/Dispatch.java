@@ -4,11 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.engine.SendListener;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The send operation to run on the selected partition.
- *
- * @param <T> the result type
- */
+/** The send operation to run on the selected partition. */
 @FunctionalInterface
 public interface Dispatch<T> {
 

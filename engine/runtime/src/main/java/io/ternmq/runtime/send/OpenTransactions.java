@@ -62,12 +62,10 @@ public final class OpenTransactions {
         return work;
     }
 
-    /** Ends all transactions of a closed engine. */
     public static void endAll(Engine engine) {
         OPEN.values().removeIf(entry -> entry.engine == engine);
     }
 
-    /** Returns whether the transaction of a half message is open in this process. */
     public static boolean contains(String messageId) {
         Entry entry = OPEN.get(messageId);
         return entry != null && entry.get() != null;

@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * bound to its partition. Application code (the selector and the future's callbacks) runs on the engine's callback
  * executor, or on the caller's thread for a blocking send. To minimise allocation per send, this object also serves as
  * the completion listener of each attempt and as the task for the executor.
- *
- * @param <T> the result type
  */
 public final class SendAttempts<T> implements SendListener<T>, Runnable {
 

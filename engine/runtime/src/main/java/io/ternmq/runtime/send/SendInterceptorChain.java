@@ -23,11 +23,6 @@ final class SendInterceptorChain {
         this.interceptors = interceptors;
     }
 
-    /**
-     * Extracts receipts from the result of a send.
-     *
-     * @param <T> the result type
-     */
     @FunctionalInterface
     interface Receipts<T> {
 

@@ -12,7 +12,6 @@ import java.util.Optional;
  * The configuration of a producer.
  *
  * @param timeout the total time for all attempts of a send
- * @param attempts the maximum number of attempts
  * @param interceptors in invocation order
  * @param lane the default for messages without a lane
  */

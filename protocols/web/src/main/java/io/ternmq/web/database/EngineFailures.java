@@ -65,7 +65,6 @@ final class EngineFailures {
         }
     }
 
-    /** Passes the outcome to the callback on the caller's event loop. */
     static <T> void respond(CompletableFuture<T> outcome, Caller caller, Callback<T> callback) {
         var unused =
                 outcome.whenComplete((result, failure) -> caller.callerLoop().execute(() -> {

@@ -91,7 +91,6 @@ final class GrantChecks {
         }
     }
 
-    /** Returns the topic or group that the first argument names. */
     private static String name(AdminCall call) {
         Object first = call.arguments().get(0);
         if (first instanceof TopicAdmin.Settings topic) {

@@ -27,7 +27,6 @@ final class QueueFactory {
     private final Map<String, ConnectionProperties> namedProperties;
     private final String applicationName;
 
-    /** The DataSource of each connection that has one. */
     private final Map<String, Object> dataSources = new ConcurrentHashMap<>();
 
     /**

@@ -11,7 +11,6 @@ final class RefusedQueueException extends RuntimeException {
         this.prefix = connection.isEmpty() ? "ternmq" : "ternmq.connections." + connection;
     }
 
-    /** Returns the prefix of the connection's properties. */
     String prefix() {
         return prefix;
     }

@@ -87,12 +87,10 @@ final class ListenerArguments {
         };
     }
 
-    /** Whether the method takes an {@link Acknowledgement}. */
     boolean acknowledges() {
         return acknowledges;
     }
 
-    /** Converts one message of a batch. */
     Object batchElement(ReceivedMessage message) {
         return Objects.requireNonNull(batchElement, "batch").apply(message);
     }

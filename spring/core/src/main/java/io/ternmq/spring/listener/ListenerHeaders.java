@@ -18,7 +18,6 @@ final class ListenerHeaders extends MessageHeaders {
         super(headers, ID_VALUE_NONE, -1L);
     }
 
-    /** Wraps a message for Spring's header resolvers. */
     static Message<ReceivedMessage> with(ReceivedMessage message) {
         return new GenericMessage<>(message, of(message));
     }

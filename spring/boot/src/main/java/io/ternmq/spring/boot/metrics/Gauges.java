@@ -10,11 +10,6 @@ import java.util.function.ToDoubleFunction;
 /** The queue and listener gauges of one registry. Gauges of removed queues and listeners are unregistered. */
 final class Gauges {
 
-    /**
-     * A sample of a queue.
-     *
-     * @param name the bean name
-     */
     record Queue(String name, boolean up) {}
 
     /**
