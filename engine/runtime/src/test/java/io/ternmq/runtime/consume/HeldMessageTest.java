@@ -36,7 +36,7 @@ class HeldMessageTest {
         }
 
         @Override
-        public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
+        public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
             buried.add(lease.handle());
             return answers.remove();
         }

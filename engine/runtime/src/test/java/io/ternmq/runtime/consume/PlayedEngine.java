@@ -125,7 +125,7 @@ final class PlayedEngine extends StandInEngine {
         }
 
         @Override
-        public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
+        public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
             CompletableFuture<Void> sending = new CompletableFuture<>();
             sendingBack.add(sending);
             return sending;

@@ -46,12 +46,12 @@ class StandInMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
+    public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         throw new AssertionError("nothing fails");
     }
 
     @Override
-    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
+    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
         throw new AssertionError("nothing is shared out");
     }
 
