@@ -60,11 +60,11 @@ public record AlertRule(
                 builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0));
     }
 
-    private static AlertRule builtIn(String name, AlertMetric alertMetric, int minutes) {
+    private static AlertRule builtIn(String name, AlertMetric metric, int minutes) {
         return new AlertRule(
                 name,
-                alertMetric,
-                alertMetric.defaultThreshold(),
+                metric,
+                metric.defaultThreshold(),
                 List.of(),
                 List.of(),
                 TimeUnit.MINUTES.toMillis(minutes),

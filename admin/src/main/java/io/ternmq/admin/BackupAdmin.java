@@ -52,9 +52,7 @@ public interface BackupAdmin {
     void release(long pin);
 
     /** Records a complete backup as the last one. */
-    @Audited(
-            value = "backup complete",
-            parameters = {"*"})
+    @Audited(value = "backup complete", parameters = "*")
     @Requires(Role.ADMIN)
     void complete(BackupSummary backup);
 

@@ -44,9 +44,7 @@ public interface MqttAdmin {
      *
      * @param after the previous result's {@code next}; empty to begin
      */
-    @Audited(
-            value = "mqtt retained delete",
-            parameters = {"subject"})
+    @Audited(value = "mqtt retained delete", parameters = "subject")
     RetainedDeletion deleteRetained(String filter, String after);
 
     /** @param sessions connected or offline */

@@ -36,10 +36,6 @@ public record Reading(
             int members,
             int retentionPercent,
             @Name @Nullable String expiringTopic) {
-        /** Creates a lag in which no message is close to expiring. */
-        public GroupLag(long messages, long waitingMs, String topic, int members) {
-            this(messages, waitingMs, topic, members, 0, null);
-        }
 
         public GroupLag merge(GroupLag other) {
             return new GroupLag(

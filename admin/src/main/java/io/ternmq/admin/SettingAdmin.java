@@ -31,8 +31,6 @@ public interface SettingAdmin {
 
     /** Removes the value given with {@link #set}, if any, so that the configured one applies again. */
     @Requires(Role.ADMIN)
-    @Audited(
-            value = "setting reset",
-            parameters = {"subject"})
+    @Audited(value = "setting reset", parameters = "subject")
     SettingView reset(String key);
 }

@@ -45,7 +45,6 @@ final class Misspelling {
             Map.entry("deadletters", "dlq"),
             Map.entry("dead-letters", "dlq"),
             Map.entry("delayed", "timer"),
-            Map.entry("schedule", "timer"),
             Map.entry("timers", "timer"));
 
     private Misspelling() {}

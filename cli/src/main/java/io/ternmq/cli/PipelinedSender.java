@@ -152,11 +152,11 @@ final class PipelinedSender {
         throw new UnavailableException(reason + sent, cause);
     }
 
-    private void report(RawSendResult rawSendResult) {
-        SendReceipt receipt = rawSendResult.receipt();
+    private void report(RawSendResult result) {
+        SendReceipt receipt = result.receipt();
         sentCount++;
         if (options.json()) {
-            context.out().println(JsonText.line(fields(rawSendResult)));
+            context.out().println(JsonText.line(fields(result)));
         } else if (sentCount <= SHOWN_MAX) {
             context.out()
                     .println("sent " + receipt.id() + " to "
@@ -166,15 +166,15 @@ final class PipelinedSender {
         }
     }
 
-    private static Map<String, Object> fields(RawSendResult rawSendResult) {
-        SendReceipt receipt = rawSendResult.receipt();
+    private static Map<String, Object> fields(RawSendResult result) {
+        SendReceipt receipt = result.receipt();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topic", NameEscaping.unescape(receipt.partition().topic()));
         fields.put("broker", receipt.partition().broker());
         fields.put("queue", receipt.partition().id());
         fields.put("offset", receipt.offset());
         fields.put("id", receipt.id());
-        fields.put("offsetId", rawSendResult.offsetId());
+        fields.put("offsetId", result.offsetId());
         receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
         return fields;
     }

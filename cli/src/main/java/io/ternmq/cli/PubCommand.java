@@ -123,14 +123,14 @@ final class PubCommand extends QueueCommand {
                 MessageBodies source = bodies.open(
                         context.console().in(),
                         common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
-            var pipelinedSender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
+            var sender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
             try {
-                publish(source, allProperties, pipelinedSender);
+                publish(source, allProperties, sender);
             } catch (InvalidRequestException notSent) {
-                pipelinedSender.flush();
+                sender.flush();
                 throw notSent;
             }
-            pipelinedSender.finish();
+            sender.finish();
         }
         return ExitStatus.OK;
     }
@@ -155,7 +155,7 @@ final class PubCommand extends QueueCommand {
                 "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
     }
 
-    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender)
+    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender sender)
             throws IOException {
         if (bodies.areLines() && context.console().interactiveInput()) {
             context.err().println("tern pub: each line that you type is a message; Ctrl-D ends");
@@ -164,7 +164,7 @@ final class PubCommand extends QueueCommand {
         boolean isExport = false;
         for (boolean isFirst = true; ; isFirst = false) {
             if (source.isIdle()) {
-                pipelinedSender.flush();
+                sender.flush();
             }
             byte[] body = source.next();
             if (body.length == 0) {
@@ -182,7 +182,7 @@ final class PubCommand extends QueueCommand {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
                 }
-                pipelinedSender.send(message);
+                sender.send(message);
             } catch (IllegalArgumentException invalid) {
                 throw bodies.areLines()
                         ? new InvalidRequestException(

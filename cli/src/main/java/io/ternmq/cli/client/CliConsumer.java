@@ -55,7 +55,7 @@ public final class CliConsumer implements QueueAccess.Member {
     private final CliConnection connection;
     private final MemberOptions options;
     private final String topic;
-    private final ClientRegistration clientRegistration;
+    private final ClientRegistration registration;
     private final AssignedQueues assigned;
     private final EpochClock clock;
     private final Consumer<String> notices;
@@ -92,7 +92,7 @@ public final class CliConsumer implements QueueAccess.Member {
         this.outageReporter = new OutageReporter(notices, connection.options().nanoClock());
         String clientId = "tern@" + ProcessHandle.current().pid() + "#"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        this.clientRegistration = new ClientRegistration(new ClientRegistration.Parts(
+        this.registration = new ClientRegistration(new ClientRegistration.Parts(
                 clientId,
                 connection.connections(),
                 connection.routes(),
@@ -118,7 +118,7 @@ public final class CliConsumer implements QueueAccess.Member {
         if (route.brokers().isEmpty() && !canAutoCreate()) {
             return false;
         }
-        membership = connection.await(clientRegistration.join(options, () -> events.add(() -> rebalanceAtMs = 0)));
+        membership = connection.await(registration.join(options, () -> events.add(() -> rebalanceAtMs = 0)));
         rebalance();
         return true;
     }
@@ -217,7 +217,7 @@ public final class CliConsumer implements QueueAccess.Member {
             return;
         }
         rebalanceAtMs = clock.time() + RETRY_AFTER_MS;
-        List<QueueProgress> revoked = assigned.rebalance(clientRegistration.clientId(), joined);
+        List<QueueProgress> revoked = assigned.rebalance(registration.clientId(), joined);
         ready.removeIf(delivery -> revoked.contains(delivery.progress()));
         assigned.commit(revoked);
         rebalanceAtMs = clock.time() + (assigned.topicExists() ? REBALANCE_EVERY_MS : RETRY_AFTER_MS);

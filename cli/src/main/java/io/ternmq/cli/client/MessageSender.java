@@ -62,24 +62,24 @@ public final class MessageSender {
                 connection.options().clock().time());
     }
 
-    public CompletableFuture<RawSendResult> send(WireMessage wireMessage) {
-        return sendClient.send(wireMessage);
+    public CompletableFuture<RawSendResult> send(WireMessage message) {
+        return sendClient.send(message);
     }
 
     /**
      * Sends a message again after a failed attempt, unless a lookup shows that the failed attempt did store it. The
      * route is refreshed first, because the queue may have moved to another server since that attempt.
      */
-    public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
-        Partition queue = wireMessage.partition();
+    public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage message) {
+        Partition queue = message.partition();
         connection.routes().invalidate(queue.topic());
         return connection
                 .routes()
                 .writable(queue.topic())
-                .thenCompose(queues -> new MessageSearch(connection).byUniqueKey(queue, wireMessage.id()))
+                .thenCompose(queues -> new MessageSearch(connection).byUniqueKey(queue, message.id()))
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(stored(found.get(), queue))
-                        : send(wireMessage));
+                        : send(message));
     }
 
     private static RawSendResult stored(MessageDetails message, Partition queue) {

@@ -1,9 +1,11 @@
 package io.ternmq.alert;
 
+import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.alert.rule.Alert;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,6 +28,10 @@ public record AlertSilence(String id, String rule, String subject, long untilMs,
                     ErrorCode.ILLEGAL,
                     "reason: too long (expected: at most " + TEXT_CHARS_MAX + " characters in total)");
         }
+    }
+
+    AlertAdmin.Silence view() {
+        return new AlertAdmin.Silence(id, rule, subject, Instant.ofEpochMilli(untilMs), reason);
     }
 
     boolean covers(Alert alert, long nowMs) {

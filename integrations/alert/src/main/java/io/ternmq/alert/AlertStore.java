@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.ternmq.admin.AlertRule;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.naming.SettingKey;
 import java.util.Map;
@@ -26,17 +25,11 @@ final class AlertStore {
     }
 
     enum EntryKind {
-        RULE(AlertRule.class),
-        CHANNEL(StoredChannel.class),
-        SILENCE(AlertSilence.class),
+        RULE,
+        CHANNEL,
+        SILENCE,
         /** The notification state of each channel. */
-        TOLD(NotifiedAlerts.class);
-
-        private final Class<?> type;
-
-        EntryKind(Class<?> type) {
-            this.type = type;
-        }
+        TOLD;
 
         private String namespace() {
             return SettingKey.ALERTS + '_' + name();
@@ -51,30 +44,30 @@ final class AlertStore {
     }
 
     /** Returns all entries of a kind by name. Unreadable entries are logged and skipped. */
-    <T> Map<String, T> all(EntryKind entryKind, Class<T> type) {
+    <T> Map<String, T> all(EntryKind kind, Class<T> type) {
         Map<String, T> found = new TreeMap<>();
         settings.committed().forEach((key, text) -> {
-            if (key.namespace().equals(entryKind.namespace())) {
+            if (key.namespace().equals(kind.namespace())) {
                 try {
-                    found.put(key.key(), type.cast(Json.MAPPER.readValue(text, entryKind.type)));
+                    found.put(key.key(), Json.MAPPER.readValue(text, type));
                 } catch (JsonProcessingException unreadable) {
-                    LOG.error("Ignoring unreadable alert entry: {} {}", entryKind, key.key());
+                    LOG.error("Ignoring unreadable alert entry: {} {}", kind, key.key());
                 }
             }
         });
         return found;
     }
 
-    void put(EntryKind entryKind, String name, Object value) {
+    void put(EntryKind kind, String name, Object value) {
         try {
             String text = Json.MAPPER.writeValueAsString(value);
-            settings.put(new SettingKey(entryKind.namespace(), name), text);
+            settings.put(new SettingKey(kind.namespace(), name), text);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Failed to serialize a record as JSON", e);
         }
     }
 
-    void delete(EntryKind entryKind, String name) {
-        settings.delete(new SettingKey(entryKind.namespace(), name));
+    void delete(EntryKind kind, String name) {
+        settings.delete(new SettingKey(kind.namespace(), name));
     }
 }

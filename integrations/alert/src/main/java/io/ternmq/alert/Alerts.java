@@ -1,9 +1,9 @@
 package io.ternmq.alert;
 
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.AlertStore.EntryKind;
 import io.ternmq.alert.channel.AlertNotification;
@@ -15,9 +15,11 @@ import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.RuleEvaluator;
 import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.node.admin.local.ShardAlerts;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * Evaluates alert rules and sends notifications. Methods that change state block on the store, so call them on admin
  * threads. Notifications are sent by dedicated threads, which exit when idle. Thread-safe.
  */
-public final class Alerts implements AutoCloseable {
+public final class Alerts implements ShardAlerts, AutoCloseable {
     /** The rule evaluation interval in milliseconds. The alerts of one evaluation are sent in one notification. */
     public static final long EVERY_MS = 15_000;
 
@@ -60,8 +62,8 @@ public final class Alerts implements AutoCloseable {
     private final Authentication authentication;
     private final EpochClock clock;
 
-    private final RuleEvaluator ruleEvaluator = new RuleEvaluator();
-    private final NotificationSender notificationSender;
+    private final RuleEvaluator evaluator = new RuleEvaluator();
+    private final NotificationSender sender;
     private final ThreadPoolExecutor threads;
     private final ActiveAlerts active = new ActiveAlerts();
     private final Map<String, AlertRule> rules = new TreeMap<>();
@@ -88,7 +90,7 @@ public final class Alerts implements AutoCloseable {
         this.authentication = authentication;
         this.clock = clock;
 
-        this.notificationSender = new NotificationSender(clock);
+        this.sender = new NotificationSender(clock);
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, KEEP_THREADS_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
                     Thread thread = new Thread(work, "tern-alert");
@@ -148,17 +150,16 @@ public final class Alerts implements AutoCloseable {
      */
     private synchronized @Nullable String unseal(String name) {
         StoredChannel stored = sealed.get(name);
-        ChannelNotifier channelNotifier = notifiers.get(name);
-        if (stored == null || channelNotifier == null) {
+        ChannelNotifier notifier = notifiers.get(name);
+        if (stored == null || notifier == null) {
             return null;
         }
         try {
-            notifiers.put(
-                    name, new ChannelNotifier(stored.unseal(authentication.records()), channelNotifier.notified()));
+            notifiers.put(name, new ChannelNotifier(stored.unseal(authentication.records()), notifier.notified()));
             sealed.remove(name);
             return null;
         } catch (RejectedException noKey) {
-            channelNotifier.report(noKey.detail());
+            notifier.report(noKey.detail());
             return noKey.detail();
         }
     }
@@ -180,7 +181,7 @@ public final class Alerts implements AutoCloseable {
         if (metrics.remove(AlertMetric.EXPIRING)) { // it is sampled with the lag, which an older leader can decode
             metrics.add(AlertMetric.LAG_SECONDS);
         }
-        ruleEvaluator.update(
+        evaluator.update(
                 nowMs,
                 admin.shards().stream()
                         .map(shard -> readings.read(
@@ -190,14 +191,13 @@ public final class Alerts implements AutoCloseable {
             try {
                 List<RuleViolation> found = switch (rule.watch()) {
                     case FAILED_SCHEDULE ->
-                        ruleEvaluator.evaluate(rule, admin.schedules().list());
-                    case BACKUP_AGE ->
-                        ruleEvaluator.evaluate(rule, admin.backups().status(), nowMs);
-                    default -> ruleEvaluator.evaluate(rule);
+                        evaluator.evaluate(rule, admin.schedules().list());
+                    case BACKUP_AGE -> evaluator.evaluate(rule, admin.backups().status(), nowMs);
+                    default -> evaluator.evaluate(rule);
                 };
                 update(rule, found, nowMs);
-                // If the cause is a stopped server, another rule raises an alert for that.
             } catch (RejectedException | AdminException unknown) {
+                // If the cause is a stopped server, another rule raises an alert for that.
                 LOG.debug(
                         "Failed to evaluate alert rule {}, skipping it this round: {}",
                         rule.name(),
@@ -218,16 +218,16 @@ public final class Alerts implements AutoCloseable {
         List<Alert> firing = active.list();
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
         List.copyOf(sealed.keySet()).forEach(this::unseal);
-        for (ChannelNotifier channelNotifier : notifiers.values()) {
-            AlertNotification alertNotification =
-                    sealed.containsKey(channelNotifier.channel().name())
+        for (ChannelNotifier notifier : notifiers.values()) {
+            AlertNotification notification =
+                    sealed.containsKey(notifier.channel().name())
                             ? null
-                            : channelNotifier.next(server, firing, rules, currentSilences, nowMs);
-            if (alertNotification != null) {
+                            : notifier.next(server, firing, rules, currentSilences, nowMs);
+            if (notification != null) {
                 try {
-                    threads.execute(() -> deliver(channelNotifier, alertNotification));
+                    threads.execute(() -> deliver(notifier, notification));
                 } catch (RejectedExecutionException full) {
-                    channelNotifier.failed("the notification queue is full", nowMs);
+                    notifier.failed("the notification queue is full", nowMs);
                 }
             }
         }
@@ -237,34 +237,34 @@ public final class Alerts implements AutoCloseable {
      * Sends a notification. Its firing alerts are first persisted as not yet notified, so that after a crash they are
      * either sent again or reported as resolved.
      */
-    private void deliver(ChannelNotifier channelNotifier, AlertNotification alertNotification) {
-        if (!alertNotification.firing().isEmpty()) {
-            persistNotified(channelNotifier, channelNotifier.notified().with(alertNotification.firing(), List.of(), 0));
+    private void deliver(ChannelNotifier notifier, AlertNotification notification) {
+        if (!notification.firing().isEmpty()) {
+            persistNotified(notifier, notifier.notified().with(notification.firing(), List.of(), 0));
         }
-        Attempt attempt = attempt(channelNotifier.channel(), alertNotification);
+        Attempt attempt = attempt(notifier.channel(), notification);
         String problem = attempt.problem();
         synchronized (this) {
             if (problem != null && !attempt.isDelivered()) {
-                channelNotifier.failed(problem, clock.time());
+                notifier.failed(problem, clock.time());
                 LOG.warn(
                         "Failed to notify alert channel {}, will retry: {}",
-                        channelNotifier.channel().name(),
+                        notifier.channel().name(),
                         problem);
                 return;
             }
-            channelNotifier.delivered(alertNotification, clock.time());
+            notifier.delivered(notification, clock.time());
             if (problem != null) { // not retried, since the other recipients would get duplicates
-                channelNotifier.report(problem);
-                LOG.warn("Alert channel {}: {}", channelNotifier.channel().name(), problem);
+                notifier.report(problem);
+                LOG.warn("Alert channel {}: {}", notifier.channel().name(), problem);
             }
         }
-        persistNotified(channelNotifier, channelNotifier.notified());
+        persistNotified(notifier, notifier.notified());
     }
 
-    private void persistNotified(ChannelNotifier channelNotifier, NotifiedAlerts notified) {
-        String name = channelNotifier.channel().name();
+    private void persistNotified(ChannelNotifier notifier, NotifiedAlerts notified) {
+        String name = notifier.channel().name();
         synchronized (this) {
-            if (notifiers.get(name) != channelNotifier) { // deleted or replaced in the meantime
+            if (notifiers.get(name) != notifier) { // deleted or replaced in the meantime
                 return;
             }
         }
@@ -281,9 +281,9 @@ public final class Alerts implements AutoCloseable {
      */
     private record Attempt(boolean isDelivered, @Nullable String problem) {}
 
-    private Attempt attempt(Channel channel, AlertNotification alertNotification) {
+    private Attempt attempt(Channel channel, AlertNotification notification) {
         try {
-            notificationSender.send(channel, alertNotification);
+            sender.send(channel, notification);
             return new Attempt(true, null);
         } catch (DeliveryException failure) {
             return new Attempt(failure.isPartial(), failure.getMessage());
@@ -293,13 +293,13 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    /** Returns the active alerts, oldest first. */
-    public synchronized List<AlertAdmin.ActiveAlert> list() {
+    @Override
+    public synchronized List<ActiveAlert> active() {
         long nowMs = clock.time();
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
         return active.list().stream()
                 .sorted(Comparator.comparing(Alert::since))
-                .map(alert -> new AlertAdmin.ActiveAlert(
+                .map(alert -> new ActiveAlert(
                         alert.rule(),
                         alert.subject(),
                         alert.since(),
@@ -308,22 +308,21 @@ public final class Alerts implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns all rules by name, including the built-in ones. */
+    @Override
     public synchronized List<AlertRule> rules() {
         return List.copyOf(rules.values());
     }
 
-    /** Returns the rule; rejects an unknown name. */
+    @Override
     public synchronized AlertRule rule(String name) {
         return requireExisting("rule", name, rules.get(name));
     }
 
+    @Override
     public AlertRule putRule(AlertRule rule) {
         synchronized (this) {
             checkLimit("rules", rules, rule.name());
-            for (String channel : rule.channels()) {
-                ChannelNotifier unused = requireExisting("channel", channel, notifiers.get(channel));
-            }
+            rule.channels().forEach(this::notifier);
         }
         store.put(EntryKind.RULE, rule.name(), rule);
         synchronized (this) {
@@ -335,9 +334,7 @@ public final class Alerts implements AutoCloseable {
         return rule;
     }
 
-    /**
-     * Deletes a rule, or resets a built-in one to its defaults. Returns the previous rule; rejects an unknown name.
-     */
+    @Override
     public AlertRule deleteRule(String name) {
         AlertRule last = rule(name);
         store.delete(EntryKind.RULE, name);
@@ -351,27 +348,40 @@ public final class Alerts implements AutoCloseable {
         return last;
     }
 
-    public synchronized List<ChannelView> channels() {
-        return notifiers.values().stream().map(ChannelNotifier::view).toList();
+    @Override
+    public synchronized List<ChannelStatus> channels() {
+        return notifiers.values().stream().map(ChannelNotifier::status).toList();
     }
 
-    /** Returns the channel; rejects an unknown name. */
-    public synchronized ChannelView channel(String name) {
-        return requireExisting("channel", name, notifiers.get(name)).view();
+    @Override
+    public synchronized ChannelStatus channel(String name) {
+        return notifier(name).status();
+    }
+
+    private synchronized ChannelNotifier notifier(String name) {
+        return requireExisting("channel", name, notifiers.get(name));
     }
 
     /** Returns the channel with its secrets, for partial updates; null if it does not exist or cannot be decrypted. */
-    public synchronized @Nullable Channel find(String name) {
+    private synchronized @Nullable Channel find(String name) {
         ChannelNotifier existing = unseal(name) == null ? notifiers.get(name) : null;
         return existing == null ? null : existing.channel();
     }
 
-    /**
-     * Creates or replaces a channel. Must be restricted to administrators, because the server sends requests to the
-     * channel's address.
-     */
-    public ChannelView putChannel(Channel channel) {
-        String name = channel.name();
+    @Override
+    public boolean canImport(String name, ChannelChange change) {
+        Channel existing = find(name);
+        if (existing == null && change.kind() != ChannelKind.EMAIL) {
+            return false;
+        }
+        Channel unused = ChannelChanges.apply(change, name, existing);
+        return true;
+    }
+
+    /** Must be restricted to administrators, because the server sends requests to the channel's address. */
+    @Override
+    public ChannelStatus putChannel(String name, ChannelChange change) {
+        Channel channel = ChannelChanges.apply(change, name, find(name));
         synchronized (this) {
             checkLimit("channels", notifiers, name);
         }
@@ -384,13 +394,13 @@ public final class Alerts implements AutoCloseable {
             ChannelNotifier now =
                     new ChannelNotifier(channel, before == null ? NotifiedAlerts.EMPTY : before.notified());
             notifiers.put(name, now);
-            return now.view();
+            return now.status();
         }
     }
 
-    /** Deletes a channel and returns it. Rejects an unknown name, and a channel that a rule references. */
-    public ChannelView deleteChannel(String name) {
-        ChannelView last = channel(name);
+    @Override
+    public ChannelStatus deleteChannel(String name) {
+        ChannelStatus last = channel(name);
         for (AlertRule rule : rules()) {
             if (rule.channels().contains(name)) {
                 throw new RejectedException(
@@ -408,40 +418,36 @@ public final class Alerts implements AutoCloseable {
         return last;
     }
 
-    /**
-     * Sends a test notification; rejects an unknown channel.
-     *
-     * @return a future of the failure reason, or of an empty string on success
-     */
-    public CompletableFuture<String> test(String name) {
+    @Override
+    public TestResult test(String name) {
         String keyProblem = unseal(name);
         if (keyProblem != null) {
-            return CompletableFuture.completedFuture(keyProblem);
+            return new TestResult(false, keyProblem);
         }
-        Channel channel = channel(name).channel();
-        CompletableFuture<String> result = new CompletableFuture<>();
+        Channel channel = notifier(name).channel();
+        var notification = new AlertNotification(server, List.of(), List.of());
         try {
-            threads.execute(() -> {
-                String problem = attempt(channel, new AlertNotification(server, List.of(), List.of()))
-                        .problem();
-                result.complete(problem == null ? "" : problem);
-            });
+            String problem = CompletableFuture.supplyAsync(() -> attempt(channel, notification), threads)
+                    .join()
+                    .problem();
+            return new TestResult(problem == null, problem);
         } catch (RejectedExecutionException full) {
             throw RejectedException.busy();
         }
-        return result;
     }
 
-    /** Returns the unexpired silences. */
-    public synchronized List<AlertSilence> silences() {
+    @Override
+    public synchronized List<Silence> silences() {
         long nowMs = clock.time();
         return silences.values().stream()
-                .filter(alertSilence -> alertSilence.untilMs() > nowMs)
+                .filter(silence -> silence.untilMs() > nowMs)
+                .map(AlertSilence::view)
                 .toList();
     }
 
-    /** Suppresses notifications for matching alerts for a period. */
-    public AlertSilence silence(String rule, String subject, long timeMs, String reason) {
+    @Override
+    public Silence silence(String rule, String subject, Duration lasting, String reason) {
+        long timeMs = lasting.toMillis();
         long nowMs = clock.time();
         if (timeMs <= 0 || timeMs > AlertSilence.TIME_MS_MAX) {
             throw new RejectedException(
@@ -450,34 +456,33 @@ public final class Alerts implements AutoCloseable {
         List<String> expired;
         synchronized (this) {
             expired = silences.values().stream()
-                    .filter(alertSilence -> alertSilence.untilMs() <= nowMs)
+                    .filter(silence -> silence.untilMs() <= nowMs)
                     .map(AlertSilence::id)
                     .toList();
         }
         expired.forEach(this::deleteSilence);
-        AlertSilence alertSilence;
+        AlertSilence added;
         synchronized (this) {
             long number = nowMs;
             while (silences.containsKey(Long.toString(number, Character.MAX_RADIX))) {
                 number++;
             }
-            alertSilence =
-                    new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
-            checkLimit("silences", silences, alertSilence.id());
-            silences.put(alertSilence.id(), alertSilence);
+            added = new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
+            checkLimit("silences", silences, added.id());
+            silences.put(added.id(), added);
         }
-        store.put(EntryKind.SILENCE, alertSilence.id(), alertSilence);
-        return alertSilence;
+        store.put(EntryKind.SILENCE, added.id(), added);
+        return added.view();
     }
 
-    /** Ends a silence and returns it; rejects an unknown id. */
-    public AlertSilence unsilence(String id) {
+    @Override
+    public Silence unsilence(String id) {
         AlertSilence last;
         synchronized (this) {
             last = requireExisting("silence", id, silences.get(id));
         }
         deleteSilence(id);
-        return last;
+        return last.view();
     }
 
     private void deleteSilence(String id) {

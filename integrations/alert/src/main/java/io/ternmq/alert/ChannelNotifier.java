@@ -1,8 +1,10 @@
 package io.ternmq.alert;
 
+import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.channel.MailServer;
 import io.ternmq.alert.rule.Alert;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,8 +44,24 @@ final class ChannelNotifier {
         return notified;
     }
 
-    ChannelView view() {
-        return new ChannelView(channel, notifiedAt, problem);
+    /** Leaves out the secrets. */
+    AlertAdmin.ChannelStatus status() {
+        MailServer mail = channel.mail();
+        return new AlertAdmin.ChannelStatus(
+                channel.name(),
+                channel.kind(),
+                channel.shownUrl(),
+                channel.secret() != null,
+                channel.keyword(),
+                channel.enabled(),
+                mail == null ? null : mail.host(),
+                mail == null ? null : mail.port(),
+                mail == null ? null : mail.security(),
+                mail == null ? null : mail.user(),
+                mail == null ? null : mail.from(),
+                mail == null ? null : mail.to(),
+                notifiedAt,
+                problem);
     }
 
     /**
@@ -80,11 +98,11 @@ final class ChannelNotifier {
     }
 
     static boolean isSilenced(Alert alert, List<AlertSilence> silences, long nowMs) {
-        return silences.stream().anyMatch(alertSilence -> alertSilence.covers(alert, nowMs));
+        return silences.stream().anyMatch(silence -> silence.covers(alert, nowMs));
     }
 
-    void delivered(AlertNotification alertNotification, long nowMs) {
-        notified = notified.with(alertNotification.firing(), alertNotification.resolved(), nowMs);
+    void delivered(AlertNotification notification, long nowMs) {
+        notified = notified.with(notification.firing(), notification.resolved(), nowMs);
         notifiedAt = Instant.ofEpochMilli(nowMs);
         problem = null;
         retryMs = RETRY_MS_MIN;

@@ -18,18 +18,17 @@ public final class NodeAlerts {
     /** Makes the alert operations available on the node. */
     public static void provide(Node node) {
         node.provide(
-                Alerts.class,
+                ShardAlerts.class,
                 shard -> new Alerts(
                         shard.identity().brokerName(),
                         new LoggedSettings(new ShardAccess(shard.broker())),
                         shard.broker().authentication(),
                         shard.broker().clock()));
-        node.provide(ShardAlerts.class, shard -> new AlertOperations(shard.service(Alerts.class)));
     }
 
     /** Evaluates the rules for all shards, for as long as this node leads the metadata shard. */
     public static void start(LocalShard metadata, NodeAdmin admin) {
-        Alerts alerts = metadata.service(Alerts.class);
+        Alerts alerts = (Alerts) metadata.service(ShardAlerts.class);
         metadata.service(AdminExecutor.class).schedulePeriodic(Alerts.EVERY_MS, unused -> {
             alerts.evaluate(admin.as(AdminCaller.OWNER), brokerName -> {
                 ShardHandle shard = metadata.node().router().byBrokerName(brokerName);

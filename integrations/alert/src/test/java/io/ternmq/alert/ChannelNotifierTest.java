@@ -42,10 +42,10 @@ class ChannelNotifierTest {
                 .isNotNull();
         assertThat(told(1, ONE)).as("while one is on its way").isNull();
         channelNotifier.failed("no answer", 10);
-        assertThat(channelNotifier.view().problem()).isEqualTo("no answer");
+        assertThat(channelNotifier.status().problem()).isEqualTo("no answer");
         assertThat(told(30_009, ONE)).isNull();
         assertThat(told(30_010, TWO)).isEqualTo(new AlertNotification("s", List.of(TWO), List.of()));
-        assertThat(channelNotifier.view().problem()).isNull();
+        assertThat(channelNotifier.status().problem()).isNull();
     }
 
     @Test

@@ -102,14 +102,15 @@ final class ConsulRegistry implements Registry {
         Response response = awaitChange("/v1/health/service/" + service + "?passing=true", waitMax)
                 .requireSuccess();
         List<ServiceInstance> found = new ArrayList<>();
-        for (Object entry : RegistryJson.list(RegistryJson.read(response.body()))) {
-            Map<?, ?> registered = RegistryJson.object(entry, "Service");
-            String own = RegistryJson.text(registered, "Address");
+        for (RegistryJson entry : RegistryJson.read(response.body()).elements()) {
+            RegistryJson registered = entry.get("Service");
+            String own = registered.text("Address");
+            String host = own.isEmpty() ? entry.get("Node").text("Address") : own;
             found.add(new ServiceInstance(
-                    own.isEmpty() ? RegistryJson.text(RegistryJson.object(entry, "Node"), "Address") : own,
-                    RegistryJson.number(registered, "Port"),
+                    host,
+                    registered.number("Port"),
                     true,
-                    RegistryJson.texts(RegistryJson.member(registered, "Meta"))));
+                    registered.get("Meta").texts()));
         }
         return found;
     }

@@ -22,7 +22,7 @@ public final class Discovery implements AutoCloseable {
     private final ServiceAddress address;
     private final Registry registry;
     private final RegistryWatch watch = new RegistryWatch("tern-discovery", this::poll, this::end);
-    private final RegistryOutage registryOutage = new RegistryOutage();
+    private final RegistryOutage outage = new RegistryOutage();
     private volatile CompletableFuture<List<ServiceInstance>> known = new CompletableFuture<>();
 
     /**
@@ -54,7 +54,7 @@ public final class Discovery implements AutoCloseable {
             List<ServiceInstance> found = registry.find(RegistryWatch.CHANGE_WAIT).stream()
                     .sorted(LEADERS_FIRST)
                     .toList();
-            if (registryOutage.ends()) {
+            if (outage.ends()) {
                 LOG.info("Registry {} is reachable again", address);
             }
             publish(
@@ -64,7 +64,7 @@ public final class Discovery implements AutoCloseable {
                             : CompletableFuture.completedFuture(found));
         } catch (IOException | RuntimeException problem) {
             // If no servers are known, the caller gets the error, so it need not be logged.
-            if (isKnown() && registryOutage.begins(problem)) {
+            if (isKnown() && outage.begins(problem)) {
                 LOG.warn(
                         "Server lookup at {} failed, retrying and using the last known servers: {}",
                         address,

@@ -46,7 +46,8 @@ final class EtcdRegistry implements Registry {
     @Override
     public void register(ServiceInstance instance) throws IOException, InterruptedException {
         if (lease.isEmpty()) {
-            lease = RegistryJson.text(call("/v3/lease/grant", Map.of("TTL", (int) timeToLive.toSeconds())), "ID");
+            lease = call("/v3/lease/grant", Map.of("TTL", (int) timeToLive.toSeconds()))
+                    .text("ID");
         }
         try {
             Object unused = call("/v3/kv/put", entry(instance));
@@ -59,13 +60,13 @@ final class EtcdRegistry implements Registry {
     /** Renews the lease. Returns false if the lease has expired, and also if the server's key was deleted manually. */
     @Override
     public boolean renew(ServiceInstance instance) throws IOException, InterruptedException {
-        Object response = call("/v3/lease/keepalive", Map.of("ID", lease));
-        if (RegistryJson.text(RegistryJson.object(response, "result"), "TTL").isEmpty()) {
+        RegistryJson response = call("/v3/lease/keepalive", Map.of("ID", lease));
+        if (response.get("result").text("TTL").isEmpty()) {
             lease = "";
             return false;
         }
-        Object found = call("/v3/kv/range", Map.of("key", encoded(key(instance)), "count_only", true));
-        return RegistryJson.number(found, "count") == 1;
+        RegistryJson found = call("/v3/kv/range", Map.of("key", encoded(key(instance)), "count_only", true));
+        return found.number("count") == 1;
     }
 
     /** Revoking the lease deletes the key. */
@@ -97,13 +98,12 @@ final class EtcdRegistry implements Registry {
         if (known > 0) {
             awaitChange(range, known, waitMax);
         }
-        Object response = call("/v3/kv/range", range);
+        RegistryJson response = call("/v3/kv/range", range);
         List<String> found = new ArrayList<>();
-        for (Object entry : RegistryJson.list(RegistryJson.member(response, "kvs"))) {
-            found.add(
-                    new String(Base64.getDecoder().decode(RegistryJson.text(entry, "value")), StandardCharsets.UTF_8));
+        for (RegistryJson entry : response.get("kvs").elements()) {
+            found.add(new String(Base64.getDecoder().decode(entry.text("value")), StandardCharsets.UTF_8));
         }
-        revision = Long.parseLong(RegistryJson.text(RegistryJson.object(response, "header"), "revision"));
+        revision = Long.parseLong(response.get("header").text("revision"));
         return found;
     }
 
@@ -141,7 +141,7 @@ final class EtcdRegistry implements Registry {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Object call(String target, Map<String, Object> request) throws IOException, InterruptedException {
+    private RegistryJson call(String target, Map<String, Object> request) throws IOException, InterruptedException {
         return RegistryJson.read(send(target, RegistryJson.write(request), RegistryHttp.TIMEOUT, Integer.MAX_VALUE)
                 .body());
     }
@@ -170,7 +170,7 @@ final class EtcdRegistry implements Registry {
         Map<String, String> login = Map.of("name", access.user(), "password", access.password());
         Response response =
                 post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
-        token = RegistryJson.text(RegistryJson.read(response.requireSuccess().body()), "token");
+        token = RegistryJson.read(response.requireSuccess().body()).text("token");
     }
 
     private Response post(String target, String body, Duration timeout, int linesMax)

@@ -21,10 +21,10 @@ final class InstanceJson {
     /** Returns empty for a value that does not describe a server. */
     static Optional<ServiceInstance> read(String json) {
         try {
-            Object value = RegistryJson.read(json);
-            String address = RegistryJson.text(value, "Addr");
+            RegistryJson value = RegistryJson.read(json);
+            String address = value.text("Addr");
             int colon = address.lastIndexOf(':');
-            Map<String, String> metadata = RegistryJson.texts(RegistryJson.member(value, "Metadata"));
+            Map<String, String> metadata = value.get("Metadata").texts();
             return Optional.of(new ServiceInstance(
                     address.substring(0, colon).replaceAll("[\\[\\]]", ""),
                     Integer.parseInt(address.substring(colon + 1)),

@@ -98,15 +98,11 @@ final class NacosRegistry implements Registry {
         Response response = poll(LIST, parameters());
         requireSuccess(response);
         List<ServiceInstance> found = new ArrayList<>();
-        for (Object host :
-                RegistryJson.list(RegistryJson.member(RegistryJson.read(response.body()), isV3 ? "data" : "hosts"))) {
-            if (RegistryJson.text(host, "healthy").equals("true")
-                    && RegistryJson.text(host, "enabled").equals("true")) {
-                found.add(new ServiceInstance(
-                        RegistryJson.text(host, "ip"),
-                        RegistryJson.number(host, "port"),
-                        true,
-                        RegistryJson.texts(RegistryJson.member(host, "metadata"))));
+        for (RegistryJson host :
+                RegistryJson.read(response.body()).get(isV3 ? "data" : "hosts").elements()) {
+            if (host.text("healthy").equals("true") && host.text("enabled").equals("true")) {
+                Map<String, String> metadata = host.get("metadata").texts();
+                found.add(new ServiceInstance(host.text("ip"), host.number("port"), true, metadata));
             }
         }
         return found;
@@ -123,10 +119,7 @@ final class NacosRegistry implements Registry {
             return Optional.empty();
         }
         requireSuccess(response);
-        return Optional.of(
-                isV3
-                        ? RegistryJson.text(RegistryJson.object(RegistryJson.read(response.body()), "data"), "content")
-                        : response.body());
+        return Optional.of(isV3 ? RegistryJson.read(response.body()).get("data").text("content") : response.body());
     }
 
     private Response poll(Route route, Map<String, String> parameters) throws IOException, InterruptedException {
@@ -185,7 +178,7 @@ final class NacosRegistry implements Registry {
             throw new RegistryRejectedException(
                     "the login failed with the status " + response.status() + " (expected: a valid USER:PASSWORD)");
         }
-        token = RegistryJson.text(RegistryJson.read(response.body()), "accessToken");
+        token = RegistryJson.read(response.body()).text("accessToken");
     }
 
     /** Remembers the API version that worked last, and switches if Nacos has been upgraded. */
@@ -228,7 +221,7 @@ final class NacosRegistry implements Registry {
 
     private static String code(Response response) {
         try {
-            return RegistryJson.text(RegistryJson.read(response.body()), "code");
+            return RegistryJson.read(response.body()).text("code");
         } catch (IOException plainText) {
             return "";
         }

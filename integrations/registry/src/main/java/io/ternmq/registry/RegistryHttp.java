@@ -100,26 +100,26 @@ final class RegistryHttp {
         current = (current + 1) % servers.size();
     }
 
-    private Response send(String server, Request question) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + server + question.target))
+    private Response send(String server, Request request) throws IOException, InterruptedException {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(scheme + server + request.target))
                 .method(
-                        question.method,
-                        question.body.isEmpty()
+                        request.method,
+                        request.body.isEmpty()
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(question.body));
-        question.headers.forEach(request::header);
-        var body = new LimitedBody(question.linesMax);
+                                : HttpRequest.BodyPublishers.ofString(request.body));
+        request.headers.forEach(builder::header);
+        var body = new LimitedBody(request.linesMax);
         AtomicReference<HttpResponse.ResponseInfo> head = new AtomicReference<>();
-        CompletableFuture<HttpResponse<String>> answer = client.sendAsync(request.build(), received -> {
+        CompletableFuture<HttpResponse<String>> response = client.sendAsync(builder.build(), received -> {
             head.set(received);
             return body;
         });
         try {
-            HttpResponse<String> received = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
+            HttpResponse<String> received = response.get(request.timeout.toMillis(), TimeUnit.MILLISECONDS);
             return new Response(received.statusCode(), received.headers(), received.body());
         } catch (TimeoutException timeout) {
             throw new ResponseTimeoutException(
-                    server + " did not respond within " + question.timeout.toSeconds() + " s");
+                    server + " did not respond within " + request.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
             // etcd ends its errors with a trailer, on which the JDK's client fails if assertions are enabled.
             HttpResponse.ResponseInfo received = head.get();
@@ -128,7 +128,7 @@ final class RegistryHttp {
             }
             throw new IOException(reason(server, failed.getCause()), failed);
         } finally {
-            answer.cancel(true);
+            response.cancel(true);
         }
     }
 

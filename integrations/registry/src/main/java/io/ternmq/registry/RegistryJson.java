@@ -10,21 +10,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Lenient JSON for registry APIs. Objects are read as maps, arrays as lists and all other values as strings, since
  * etcd encodes numbers as strings too. Missing or mistyped values count as empty.
  */
-final class RegistryJson {
+record RegistryJson(Object value) {
 
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private RegistryJson() {}
-
     /** @throws IOException if the body is not JSON */
-    static Object read(String body) throws IOException {
+    static RegistryJson read(String body) throws IOException {
         try (JsonParser parser = FACTORY.createParser(body)) {
-            return parser.nextToken() == null ? "" : value(parser);
+            return new RegistryJson(parser.nextToken() == null ? "" : value(parser));
         }
     }
 
@@ -49,42 +48,39 @@ final class RegistryJson {
         return parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getText();
     }
 
-    static Map<?, ?> object(Object value) {
+    private Map<?, ?> members() {
         return value instanceof Map<?, ?> map ? map : Map.of();
     }
 
-    static Map<?, ?> object(Object value, String member) {
-        return object(member(value, member));
+    RegistryJson get(String member) {
+        return new RegistryJson(Objects.requireNonNullElse(members().get(member), ""));
     }
 
-    static List<?> list(Object value) {
-        return value instanceof List<?> list ? list : List.of();
+    List<RegistryJson> elements() {
+        return value instanceof List<?> list
+                ? list.stream().map(RegistryJson::new).toList()
+                : List.of();
     }
 
-    static String text(Object value, String member) {
-        return member(value, member) instanceof String text ? text : "";
-    }
-
-    static Object member(Object value, String member) {
-        Object found = object(value).get(member);
-        return found == null ? "" : found;
+    String text(String member) {
+        return members().get(member) instanceof String text ? text : "";
     }
 
     /** Returns 0 if the member is missing or not a number. */
-    static int number(Object value, String member) {
+    int number(String member) {
         try {
-            return Integer.parseInt(text(value, member));
+            return Integer.parseInt(text(member));
         } catch (NumberFormatException none) {
             return 0;
         }
     }
 
     /** Returns the string-valued members of an object. */
-    static Map<String, String> texts(Object value) {
+    Map<String, String> texts() {
         Map<String, String> texts = new LinkedHashMap<>();
-        object(value).forEach((name, member) -> {
-            if (name instanceof String key && member instanceof String text) {
-                texts.put(key, text);
+        members().forEach((name, member) -> {
+            if (member instanceof String text) {
+                texts.put((String) name, text);
             }
         });
         return texts;
@@ -115,12 +111,8 @@ final class RegistryJson {
                 write(json, element);
             }
             json.writeEndArray();
-        } else if (value instanceof Integer number) {
-            json.writeNumber(number);
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
         } else {
-            json.writeString(String.valueOf(value));
+            json.writeObject(value);
         }
     }
 }

@@ -27,7 +27,7 @@ public final class RegistryRegistration implements AutoCloseable {
     private final int pollsPerRenewal;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "tern-registration");
-    private final RegistryOutage registryOutage = new RegistryOutage();
+    private final RegistryOutage outage = new RegistryOutage();
     private @Nullable ServiceInstance registered;
     private int polls;
     private boolean isLogged;
@@ -50,9 +50,9 @@ public final class RegistryRegistration implements AutoCloseable {
     public static RegistryRegistration start(
             ServiceAddress address, RegistryAccess access, Duration timeToLive, Supplier<ServiceInstance> server) {
         Registry registry = address.kind().open(address, access, timeToLive);
-        RegistryRegistration registryRegistration = new RegistryRegistration(address, registry, timeToLive, server);
-        registryRegistration.thread.start();
-        return registryRegistration;
+        RegistryRegistration registration = new RegistryRegistration(address, registry, timeToLive, server);
+        registration.thread.start();
+        return registration;
     }
 
     private void run() {
@@ -84,7 +84,7 @@ public final class RegistryRegistration implements AutoCloseable {
             }
         } catch (IOException | RuntimeException problem) {
             registered = null;
-            if (registryOutage.begins(problem)) {
+            if (outage.begins(problem)) {
                 LOG.warn(
                         "Registration at {} failed, retrying; the server is otherwise unaffected: {}",
                         address,
@@ -94,7 +94,7 @@ public final class RegistryRegistration implements AutoCloseable {
     }
 
     private void onRegistered(ServiceInstance now) {
-        if (registryOutage.ends() || !isLogged) {
+        if (outage.ends() || !isLogged) {
             LOG.info("Registered at {}: {}", address, now.address());
             isLogged = true;
         }

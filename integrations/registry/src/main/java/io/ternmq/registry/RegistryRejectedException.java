@@ -19,7 +19,7 @@ final class RegistryRejectedException extends IOException {
 
     private static String message(String body) {
         try {
-            String message = RegistryJson.text(RegistryJson.read(body), "message");
+            String message = RegistryJson.read(body).text("message");
             return message.isEmpty() ? body : message;
         } catch (IOException plainText) {
             return body;

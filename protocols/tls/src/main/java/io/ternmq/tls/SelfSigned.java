@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
@@ -16,17 +15,14 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A self-signed certificate with its key. This is enough for clients that do not verify the server, such as
- * RocketMQ's. Generated for each run and never written to disk. Only the JDK is used,
- * because a certificate library would add 9 MB.
- *
- * @param certificate for {@value #NAME} and the loopback address
- * @param key on the curve P-256
+ * Generates a self-signed certificate for {@value #NAME} and the loopback address, with a P-256 key. This is enough for
+ * clients that do not verify the server, such as RocketMQ's. It is generated for each run and never written to disk.
  */
-record SelfSigned(X509Certificate certificate, PrivateKey key) {
+final class SelfSigned {
     private static final String NAME = "localhost";
     private static final int SERIAL_BITS = 120;
     private static final long BEFORE_MS = TimeUnit.DAYS.toMillis(1);
@@ -38,12 +34,9 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    /**
-     * Generates a certificate that is valid for ten years.
-     *
-     * @param nowMs epoch milliseconds
-     */
-    static SelfSigned generate(long nowMs) throws GeneralSecurityException {
+    private SelfSigned() {}
+
+    static ServerIdentity generate(long nowMs) throws GeneralSecurityException {
         SecureRandom random = new SecureRandom();
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
@@ -56,7 +49,7 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
         byte[] whole = DerWriter.sequence(content, algorithm, DerWriter.bits(signature.sign()));
         X509Certificate certificate = (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole));
-        return new SelfSigned(certificate, pair.getPrivate());
+        return new ServerIdentity(List.of(certificate), pair.getPrivate(), List.of());
     }
 
     private static byte[] content(long nowMs, BigInteger serial, byte[] algorithm, KeyPair pair) {

@@ -77,8 +77,7 @@ public final class ServerTls {
 
     private static ServerIdentity selfSigned(long nowMs) {
         try {
-            SelfSigned self = SelfSigned.generate(nowMs);
-            return new ServerIdentity(List.of(self.certificate()), self.key(), List.of());
+            return SelfSigned.generate(nowMs);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Failed to generate a self-signed certificate: " + e.getMessage(), e);
         }

@@ -38,7 +38,7 @@ public final class TlsDetector {
     private final List<String> protocols;
     private final LongSupplier clockMs;
     private final Consumer<String> rejections;
-    private final TlsInitializer preparation;
+    private final TlsInitializer initializer;
     private @Nullable ServerIdentity identity;
     private @Nullable SslContext context;
 
@@ -66,9 +66,9 @@ public final class TlsDetector {
         this.protocols = List.copyOf(protocols);
         this.clockMs = clockMs;
         this.rejections = rejections;
-        this.preparation = new TlsInitializer(this::context, executor);
+        this.initializer = new TlsInitializer(this::context, executor);
         if (tls.isRequired()) {
-            preparation.begin();
+            initializer.begin();
         }
     }
 
@@ -135,7 +135,7 @@ public final class TlsDetector {
         protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
             Channel channel = ctx.channel();
             if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
-                if (!preparation.ensureReady(ctx)) {
+                if (!initializer.ensureReady(ctx)) {
                     return;
                 }
                 if (!admitsTls.test(channel)) {

@@ -16,7 +16,7 @@ public final class TlsInitializer {
 
     private final Runnable initializer;
     private final Executor executor;
-    private volatile boolean ensureReady;
+    private volatile boolean isReady;
 
     /**
      * @param initializer initializes TLS; must be idempotent
@@ -39,14 +39,14 @@ public final class TlsInitializer {
      * @param waiting the handler that has read the connection's first bytes and still holds them
      */
     public boolean ensureReady(ChannelHandlerContext waiting) {
-        if (!ensureReady) {
+        if (!isReady) {
             waiting.channel().config().setAutoRead(false);
             executor.execute(() -> {
                 initialize();
                 waiting.executor().execute(() -> resume(waiting));
             });
         }
-        return ensureReady;
+        return isReady;
     }
 
     private void initialize() {
@@ -55,7 +55,7 @@ public final class TlsInitializer {
         } catch (RuntimeException failed) { // the next use fails again and closes that client's connection
             LOG.warn("TLS initialization failed, retrying with the next TLS client: {}", failed.toString());
         } finally {
-            ensureReady = true;
+            isReady = true;
         }
     }
 

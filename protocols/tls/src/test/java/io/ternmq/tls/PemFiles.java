@@ -16,12 +16,12 @@ import java.util.Optional;
 public record PemFiles(Path certificate, Path key) {
     /** Makes a new pair. */
     public static PemFiles make(Path folder, String name, long nowMs) throws IOException, GeneralSecurityException {
-        SelfSigned self = SelfSigned.generate(nowMs);
+        ServerIdentity self = SelfSigned.generate(nowMs);
         return new PemFiles(
                 write(
                         folder.resolve(name + ".pem"),
                         "CERTIFICATE",
-                        self.certificate().getEncoded()),
+                        self.chain().get(0).getEncoded()),
                 write(folder.resolve(name + ".key"), "PRIVATE KEY", self.key().getEncoded()));
     }
 

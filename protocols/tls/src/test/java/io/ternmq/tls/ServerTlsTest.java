@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,23 +27,22 @@ class ServerTlsTest {
 
     @Test
     void aSelfSignedCertificateIsOneThatItsKeyHasSigned() throws GeneralSecurityException {
-        SelfSigned self = SelfSigned.generate(NOW_MS);
+        X509Certificate certificate = SelfSigned.generate(NOW_MS).chain().get(0);
 
-        assertThatCode(() -> self.certificate().verify(self.certificate().getPublicKey()))
-                .doesNotThrowAnyException();
-        assertThat(self.certificate().getNotBefore().toInstant()).isBefore(Instant.ofEpochMilli(NOW_MS));
-        assertThat(self.certificate().getNotAfter().toInstant())
+        assertThatCode(() -> certificate.verify(certificate.getPublicKey())).doesNotThrowAnyException();
+        assertThat(certificate.getNotBefore().toInstant()).isBefore(Instant.ofEpochMilli(NOW_MS));
+        assertThat(certificate.getNotAfter().toInstant())
                 .isEqualTo(Instant.ofEpochMilli(NOW_MS + TimeUnit.DAYS.toMillis(3_650)));
-        assertThat(self.certificate().getSubjectX500Principal().getName()).isEqualTo("CN=localhost");
-        assertThat(self.certificate().getSubjectAlternativeNames())
+        assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo("CN=localhost");
+        assertThat(certificate.getSubjectAlternativeNames())
                 .extracting(name -> (Object) name.get(1))
                 .isEqualTo(List.of("localhost", "127.0.0.1"));
     }
 
     @Test
     void twoRunsHaveDifferentCertificates() throws GeneralSecurityException {
-        assertThat(SelfSigned.generate(NOW_MS).certificate())
-                .isNotEqualTo(SelfSigned.generate(NOW_MS).certificate());
+        assertThat(SelfSigned.generate(NOW_MS).chain())
+                .isNotEqualTo(SelfSigned.generate(NOW_MS).chain());
     }
 
     @Test

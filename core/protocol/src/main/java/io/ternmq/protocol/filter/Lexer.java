@@ -67,7 +67,7 @@ final class Lexer {
         if (!whole) {
             skipDigits();
         }
-        int beforeExponent = next;
+
         if (skipOneOf("eE")) {
             skipOneOf("+-");
             int firstDigit = next;
@@ -79,7 +79,7 @@ final class Lexer {
             }
         }
         String text = source.substring(begin, next);
-        if (whole && next == beforeExponent) {
+        if (whole) {
             skipOneOf("lL"); // the suffix is allowed and ignored
         }
         return new Token(whole ? Token.Kind.WHOLE : Token.Kind.DECIMAL, text, begin + 1);

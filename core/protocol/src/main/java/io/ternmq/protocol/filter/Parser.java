@@ -184,7 +184,7 @@ final class Parser {
             throw new BadFilterException(
                     "parentheses, NOTs and signs " + nesting + " deep at " + peek().at(), "at most " + NESTING_MAX);
         }
-        Token first = tokens.get(next);
+        Token first = peek();
         Operand operand;
         if (accept("NOT")) {
             Token operandStart = peek();

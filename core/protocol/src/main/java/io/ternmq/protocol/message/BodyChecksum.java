@@ -12,12 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class BodyChecksum {
     private static final int COPY_BYTES = 4 * 1024;
 
-    private final CRC32 crc;
+    private final CRC32 crc = new CRC32();
     private byte[] copy = {};
-
-    BodyChecksum(CRC32 crc) {
-        this.crc = crc;
-    }
 
     int of(DirectBuffer buffer, int index, int length) {
         crc.reset();

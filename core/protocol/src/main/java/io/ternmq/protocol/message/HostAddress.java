@@ -94,8 +94,12 @@ public final class HostAddress {
     }
 
     public InetSocketAddress toSocketAddress() {
+        return new InetSocketAddress(ip(), port);
+    }
+
+    private InetAddress ip() {
         try {
-            return new InetSocketAddress(InetAddress.getByAddress(address), port);
+            return InetAddress.getByAddress(address);
         } catch (UnknownHostException impossible) {
             throw new AssertionError("an address of " + address.length + " bytes", impossible);
         }
@@ -114,11 +118,7 @@ public final class HostAddress {
     /** Returns a string such as {@code 10.0.0.1:10911}. */
     @Override
     public String toString() {
-        try {
-            String ip = InetAddress.getByAddress(address).getHostAddress();
-            return (isIpv6() ? "[" + ip + "]" : ip) + ":" + port;
-        } catch (UnknownHostException impossible) {
-            throw new AssertionError("an address of " + address.length + " bytes", impossible);
-        }
+        String ip = ip().getHostAddress();
+        return (isIpv6() ? "[" + ip + "]" : ip) + ":" + port;
     }
 }

@@ -55,11 +55,6 @@ public final class MessageFields {
         return this;
     }
 
-    public MessageFields topic(DirectBuffer buffer, int index, int length) {
-        topicBytes.wrap(buffer, index, length);
-        return this;
-    }
-
     public MessageFields queueId(int queueId) {
         this.queueId = queueId;
         return this;

@@ -2,7 +2,7 @@ package io.ternmq.protocol.message;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import java.util.zip.CRC32;
+import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * accessors. Nothing is copied, except for the strings, arrays and addresses that accessors return. Not thread-safe.
  */
 public final class MessageRecord {
-    private final BodyChecksum checksum = new BodyChecksum(new CRC32());
     private final PropertyScanner scanner = new PropertyScanner();
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int index;
@@ -76,7 +75,7 @@ public final class MessageRecord {
     }
 
     public boolean bodyCrcMatches() {
-        return checksum.of(buffer, bodyIndex(), bodyLength()) == bodyCrc();
+        return new BodyChecksum().of(buffer, bodyIndex(), bodyLength()) == bodyCrc();
     }
 
     /** The buffer that all indexes refer to. */
@@ -204,7 +203,7 @@ public final class MessageRecord {
     }
 
     /** Calls {@code consumer} for each property, in stored order. */
-    public void forEachProperty(PropertyConsumer consumer) {
+    public void forEachProperty(BiConsumer<String, String> consumer) {
         scanner.wrap(buffer, propertiesIndex(), propertiesLength());
         while (scanner.next()) {
             consumer.accept(scanner.name(), scanner.value());
@@ -225,10 +224,5 @@ public final class MessageRecord {
 
     private long longAt(int field) {
         return buffer.getLong(index + field, BIG_ENDIAN);
-    }
-
-    @FunctionalInterface
-    public interface PropertyConsumer {
-        void accept(String name, String value);
     }
 }

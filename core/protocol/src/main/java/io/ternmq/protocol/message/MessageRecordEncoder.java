@@ -2,7 +2,6 @@ package io.ternmq.protocol.message;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import java.util.zip.CRC32;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -12,7 +11,7 @@ import org.agrona.MutableDirectBuffer;
  * thread that received the message. Not thread-safe; use one instance per thread.
  */
 public final class MessageRecordEncoder {
-    private final BodyChecksum checksum = new BodyChecksum(new CRC32());
+    private final BodyChecksum checksum = new BodyChecksum();
 
     /**
      * Returns the number of bytes that {@link #encode} will write.

@@ -2,6 +2,7 @@ package io.ternmq.protocol.message;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import java.util.HexFormat;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -24,13 +25,11 @@ public record OffsetMessageId(HostAddress host, long position) {
      * @throws MalformedMessageException if it is malformed
      */
     public static OffsetMessageId decode(String text) {
-        if (text.length() != TEXT_LENGTH_IPV4 && text.length() != TEXT_LENGTH_IPV6) {
+        if ((text.length() != TEXT_LENGTH_IPV4 && text.length() != TEXT_LENGTH_IPV6)
+                || !text.chars().allMatch(HexFormat::isHexDigit)) {
             throw malformed(text);
         }
-        UnsafeBuffer bytes = new UnsafeBuffer(new byte[text.length() / 2]);
-        for (int i = 0; i < bytes.capacity(); i++) {
-            bytes.putByte(i, (byte) (digit(text, 2 * i) << 4 | digit(text, 2 * i + 1)));
-        }
+        UnsafeBuffer bytes = new UnsafeBuffer(HexFormat.of().parseHex(text));
         int hostBytes = bytes.capacity() - Long.BYTES;
         return new OffsetMessageId(HostAddress.read(bytes, 0, hostBytes), bytes.getLong(hostBytes, BIG_ENDIAN));
     }
@@ -66,15 +65,6 @@ public record OffsetMessageId(HostAddress host, long position) {
         spread = ((spread << 4) | spread) & 0x0F0F0F0F0F0F0F0FL;
         long isLetter = ((spread + 0x0606060606060606L) >>> 4) & 0x0101010101010101L;
         return spread + 0x3030303030303030L + isLetter * ('A' - '9' - 1);
-    }
-
-    private static int digit(String text, int index) {
-        char c = text.charAt(index);
-        int digit = c < 128 ? Character.digit(c, 16) : -1;
-        if (digit < 0) {
-            throw malformed(text);
-        }
-        return digit;
     }
 
     private static MalformedMessageException malformed(String text) {

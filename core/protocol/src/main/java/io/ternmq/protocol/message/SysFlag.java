@@ -12,10 +12,7 @@ public final class SysFlag {
 
     public static final int BORN_HOST_IPV6 = 1 << 4;
     public static final int STORE_HOST_IPV6 = 1 << 5;
-    /** The record is a batch that clients unwrap. */
-    public static final int NEED_UNWRAP = 1 << 6;
 
-    public static final int INNER_BATCH = 1 << 7;
     /** The compression type; 0 and 3 both mean zlib. */
     public static final int COMPRESSION_MASK = 7 << 8;
 

@@ -4,17 +4,8 @@ package io.ternmq.protocol.remoting;
 public final class LanguageCode {
     public static final int JAVA = 0;
     public static final int CPP = 1;
-    public static final int DOTNET = 2;
-    public static final int PYTHON = 3;
-    public static final int DELPHI = 4;
-    public static final int ERLANG = 5;
-    public static final int RUBY = 6;
     public static final int OTHER = 7;
-    public static final int HTTP = 8;
     public static final int GO = 9;
-    public static final int PHP = 10;
-    public static final int OMS = 11;
-    public static final int RUST = 12;
     public static final int NODE_JS = 13;
 
     private static final String[] NAMES = {

@@ -30,8 +30,6 @@ public record PullRequest(
     public static final int FLAG_COMMIT_OFFSET = 1;
     public static final int FLAG_SUSPEND = 1 << 1;
     public static final int FLAG_SUBSCRIPTION = 1 << 2;
-    public static final int FLAG_CLASS_FILTER = 1 << 3;
-    public static final int FLAG_LITE_PULL = 1 << 4;
 
     /**
      * Decodes the request.

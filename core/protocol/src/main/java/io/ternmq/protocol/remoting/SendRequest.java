@@ -3,7 +3,6 @@ package io.ternmq.protocol.remoting;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the ext fields of {@link RequestCode#SEND_MESSAGE} (long names), and of {@link RequestCode#SEND_MESSAGE_V2}
@@ -29,8 +28,7 @@ public final class SendRequest {
         "reconsumeTimes",
         "unitMode",
         "maxReconsumeTimes",
-        "batch",
-        "bname"
+        "batch"
     };
 
     private static final int PRODUCER_GROUP = 0;
@@ -46,18 +44,15 @@ public final class SendRequest {
     private static final int UNIT_MODE = 10;
     private static final int MAX_RECONSUME_TIMES = 11;
     private static final int BATCH = 12;
-    private static final int BROKER_NAME = 13;
 
     private final NameCache names;
     /** The ext field index of each name; -1 if it is missing. */
     private final int[] fieldOf = new int[LONG_NAMES.length];
 
-    private final UnsafeBuffer topicBytes = new UnsafeBuffer(NO_BYTES);
     private final UnsafeBuffer properties = new UnsafeBuffer(NO_BYTES);
     private String producerGroup = "";
     private String topic = "";
     private String defaultTopic = "";
-    private @Nullable String brokerName;
     private int defaultTopicQueues;
     private int queueId;
     private int sysFlag;
@@ -86,9 +81,7 @@ public final class SendRequest {
         }
         producerGroup = name(frame, PRODUCER_GROUP);
         topic = name(frame, TOPIC);
-        wrap(topicBytes, frame, TOPIC);
         defaultTopic = name(frame, DEFAULT_TOPIC);
-        brokerName = fieldOf[BROKER_NAME] < 0 ? null : name(frame, BROKER_NAME);
         defaultTopicQueues = intValue(frame, DEFAULT_TOPIC_QUEUES);
         queueId = intValue(frame, QUEUE_ID);
         sysFlag = intValue(frame, SYS_FLAG);
@@ -108,11 +101,6 @@ public final class SendRequest {
 
     public String topic() {
         return topic;
-    }
-
-    /** Returns the topic as UTF-8; valid until the next {@link #read}. */
-    public DirectBuffer topicBytes() {
-        return topicBytes;
     }
 
     /** Returns the template topic for auto-creation. */
@@ -168,11 +156,6 @@ public final class SendRequest {
     /** Returns whether the body is a {@link io.ternmq.protocol.message.BatchBody}. */
     public boolean isBatch() {
         return batch;
-    }
-
-    /** Returns the name of the target broker, or null. */
-    public @Nullable String brokerName() {
-        return brokerName;
     }
 
     private void findLetters(HeaderFields fields) {

@@ -50,9 +50,7 @@ class TypedRequestsTest {
     private static void assertIsTheHeader(SendRequest request) {
         assertThat(request.producerGroup()).isEqualTo("billing");
         assertThat(request.topic()).isEqualTo("orders");
-        assertThat(request.topicBytes()
-                        .getStringWithoutLengthUtf8(0, request.topicBytes().capacity()))
-                .isEqualTo("orders");
+
         assertThat(request.defaultTopic()).isEqualTo("TBW102");
         assertThat(request.defaultTopicQueues()).isEqualTo(4);
         assertThat(request.queueId()).isEqualTo(-1);
@@ -65,7 +63,6 @@ class TypedRequestsTest {
         assertThat(request.reconsumeTimes()).isEqualTo(2);
         assertThat(request.unitMode()).isTrue();
         assertThat(request.maxReconsumeTimes()).isEqualTo(16);
-        assertThat(request.brokerName()).isEqualTo("broker-a");
     }
 
     @ParameterizedTest
@@ -99,7 +96,6 @@ class TypedRequestsTest {
         assertThat(request.reconsumeTimes()).isZero();
         assertThat(request.unitMode()).isFalse();
         assertThat(request.maxReconsumeTimes()).isEqualTo(-1);
-        assertThat(request.brokerName()).isNull();
     }
 
     @Test

@@ -68,7 +68,7 @@ public record Channel(
         return uri.getScheme() + "://" + uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + "/…";
     }
 
-    private static void check(boolean isValid, String what, String expected) {
+    static void check(boolean isValid, String what, String expected) {
         if (!isValid) {
             throw new RejectedException(ErrorCode.ILLEGAL, what + " (expected: " + expected + ")");
         }

@@ -20,18 +20,16 @@ final class ChatMessage {
     private static final int WECOM_BYTES_MAX = 2_048;
     private static final int TEXT_BYTES_MAX = 12_000;
     private static final int RESPONSE_CHARS_MAX = 300;
-    private static final int SUCCESS_MIN = 200;
-    private static final int SUCCESS_MAX = 299;
 
     private ChatMessage() {}
 
-    static void send(Channel channel, AlertNotification alertNotification, long nowMs)
+    static void send(Channel channel, AlertNotification notification, long nowMs)
             throws IOException, DeliveryException {
         String url = Objects.requireNonNull(channel.url());
         String secret = channel.secret();
         WebPost.Response response = WebPost.send(
                 channel.kind() == ChannelKind.DINGTALK && secret != null ? Signature.dingTalk(url, secret, nowMs) : url,
-                JSON.writeValueAsBytes(body(channel, alertNotification, nowMs)),
+                JSON.writeValueAsBytes(body(channel, notification, nowMs)),
                 channel.kind() == ChannelKind.WEBHOOK ? secret : null);
         String problem = problem(channel.kind(), response);
         if (problem != null) {
@@ -39,13 +37,11 @@ final class ChatMessage {
         }
     }
 
-    private static ObjectNode body(Channel channel, AlertNotification alertNotification, long nowMs) {
+    private static ObjectNode body(Channel channel, AlertNotification notification, long nowMs) {
         ObjectNode body = JSON.createObjectNode();
         switch (channel.kind()) {
-            case DINGTALK ->
-                body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
-            case WECOM ->
-                body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
+            case DINGTALK, WECOM ->
+                body.put("msgtype", "text").putObject("text").put("content", text(channel, notification));
             case FEISHU -> {
                 if (channel.secret() != null) {
                     String timestamp = Signature.feishuTimestamp(nowMs);
@@ -55,64 +51,56 @@ final class ChatMessage {
                 // chat.
                 body.put("msg_type", "text")
                         .putObject("content")
-                        .put("text", text(channel, alertNotification).replace('<', '‹'));
+                        .put("text", text(channel, notification).replace('<', '‹'));
             }
             case SLACK ->
                 body.put(
                         "text",
-                        text(channel, alertNotification)
+                        text(channel, notification)
                                 .replace("&", "&amp;")
                                 .replace("<", "&lt;")
                                 .replace(">", "&gt;"));
-            default -> alertmanager(body, channel, alertNotification, nowMs);
+            default -> alertmanager(body, channel, notification, nowMs);
         }
         return body;
     }
 
-    private static String text(Channel channel, AlertNotification alertNotification) {
+    private static String text(Channel channel, AlertNotification notification) {
         String keyword = channel.keyword() == null ? "" : channel.keyword() + " ";
         int bytesMax = channel.kind() == ChannelKind.WECOM ? WECOM_BYTES_MAX : TEXT_BYTES_MAX;
-        return keyword + alertNotification.text(bytesMax - keyword.length() * 3);
+        return keyword + notification.text(bytesMax - keyword.length() * 3);
     }
 
     /** Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. */
-    private static void alertmanager(
-            ObjectNode body, Channel channel, AlertNotification alertNotification, long nowMs) {
+    private static void alertmanager(ObjectNode body, Channel channel, AlertNotification notification, long nowMs) {
+        boolean isResolved =
+                notification.firing().isEmpty() && !notification.resolved().isEmpty();
         body.put("version", "4")
-                .put("groupKey", "ternmq/" + alertNotification.server())
+                .put("groupKey", "ternmq/" + notification.server())
                 .put("truncatedAlerts", 0)
-                .put(
-                        "status",
-                        alertNotification.firing().isEmpty()
-                                        && !alertNotification.resolved().isEmpty()
-                                ? "resolved"
-                                : "firing")
+                .put("status", isResolved ? "resolved" : "firing")
                 .put("receiver", channel.name())
                 .put("externalURL", "");
         body.putObject("groupLabels");
-        body.putObject("commonLabels").put("server", alertNotification.server());
-        body.putObject("commonAnnotations").put("title", alertNotification.title());
+        body.putObject("commonLabels").put("server", notification.server());
+        body.putObject("commonAnnotations").put("title", notification.title());
         ArrayNode alerts = body.putArray("alerts");
-        alertNotification
-                .firing()
-                .forEach(alert -> add(alerts, alertNotification, alert, "firing", "0001-01-01T00:00:00Z"));
+        notification.firing().forEach(alert -> add(alerts, notification, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
-        alertNotification.resolved().forEach(alert -> add(alerts, alertNotification, alert, "resolved", now));
+        notification.resolved().forEach(alert -> add(alerts, notification, alert, "resolved", now));
         if (alerts.isEmpty()) { // otherwise receivers would show nothing for a test notification
-            Alert test =
-                    new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), alertNotification.title());
-            add(alerts, alertNotification, test, "firing", "0001-01-01T00:00:00Z");
+            Alert test = new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), notification.title());
+            add(alerts, notification, test, "firing", "0001-01-01T00:00:00Z");
         }
     }
 
-    private static void add(
-            ArrayNode alerts, AlertNotification alertNotification, Alert alert, String status, String end) {
+    private static void add(ArrayNode alerts, AlertNotification notification, Alert alert, String status, String end) {
         ObjectNode one = alerts.addObject();
         one.put("status", status);
         one.putObject("labels")
                 .put("alertname", alert.rule())
                 .put("subject", alert.subject())
-                .put("server", alertNotification.server());
+                .put("server", notification.server());
         one.putObject("annotations").put("summary", alert.text());
         one.put("startsAt", alert.since().toString()).put("endsAt", end).put("generatorURL", "");
         one.put("fingerprint", Integer.toHexString(alert.key().hashCode()));
@@ -120,23 +108,16 @@ final class ChatMessage {
 
     /** Returns the error, or null. HTTP 200 is not enough: most services report acceptance in the body. */
     private static @Nullable String problem(ChannelKind kind, WebPost.Response response) {
-        boolean isSuccess = response.status() >= SUCCESS_MIN && response.status() <= SUCCESS_MAX;
-        boolean isAccepted = isSuccess
+        boolean isAccepted = response.status() / 100 == 2
                 && switch (kind) {
                     case DINGTALK, WECOM -> isZero(response.body(), "errcode");
                     case FEISHU -> isZero(response.body(), "code") || isZero(response.body(), "StatusCode");
                     case SLACK -> response.body().strip().equals("ok");
                     default -> true;
                 };
-        String responseText = response.body().strip();
-        return isAccepted
-                ? null
-                : "HTTP " + response.status()
-                        + (responseText.isEmpty()
-                                ? ""
-                                : ": "
-                                        + responseText.substring(
-                                                0, Math.min(responseText.length(), RESPONSE_CHARS_MAX)));
+        String text = response.body().strip();
+        String shown = text.substring(0, Math.min(text.length(), RESPONSE_CHARS_MAX));
+        return isAccepted ? null : "HTTP " + response.status() + (shown.isEmpty() ? "" : ": " + shown);
     }
 
     private static boolean isZero(String json, String field) {

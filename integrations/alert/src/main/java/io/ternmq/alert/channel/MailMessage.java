@@ -27,7 +27,7 @@ final class MailMessage {
     private MailMessage() {}
 
     /** Sends to every recipient that the server accepts. The exception names the rejected ones. */
-    static void send(Channel channel, AlertNotification alertNotification, long nowMs) throws DeliveryException {
+    static void send(Channel channel, AlertNotification notification, long nowMs) throws DeliveryException {
         MailServer server = Objects.requireNonNull(channel.mail());
         Session session = Session.getInstance(properties(server));
         List<String> rejected = new ArrayList<>();
@@ -43,8 +43,8 @@ final class MailMessage {
                 }
             }
             String keyword = channel.keyword() == null ? "" : channel.keyword() + " ";
-            message.setSubject(keyword + alertNotification.title(), StandardCharsets.UTF_8.name());
-            message.setText(alertNotification.text(TEXT_BYTES_MAX), StandardCharsets.UTF_8.name());
+            message.setSubject(keyword + notification.title(), StandardCharsets.UTF_8.name());
+            message.setText(notification.text(TEXT_BYTES_MAX), StandardCharsets.UTF_8.name());
             message.setHeader(
                     "Date",
                     DateTimeFormatter.RFC_1123_DATE_TIME.format(

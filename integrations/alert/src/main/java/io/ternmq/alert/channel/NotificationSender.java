@@ -6,7 +6,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Sends notifications. Blocks for at most 10 s per network step. Thread-safe. */
 public final class NotificationSender {
-    private final NotificationRateLimiter notificationRateLimiter = new NotificationRateLimiter();
+    private final NotificationRateLimiter limiter = new NotificationRateLimiter();
     private final EpochClock clock;
 
     /** @param clock supplies the timestamp for signatures */
@@ -19,21 +19,21 @@ public final class NotificationSender {
      *
      * @throws DeliveryException if the service did not accept it, or the rate limit is exceeded
      */
-    public void send(Channel channel, AlertNotification alertNotification) throws DeliveryException {
+    public void send(Channel channel, AlertNotification notification) throws DeliveryException {
         long nowMs = clock.time();
         String address = channel.mail() == null
                 ? String.valueOf(channel.url())
                 : channel.mail().host();
-        if (!notificationRateLimiter.tryAcquire(address, nowMs)) {
+        if (!limiter.tryAcquire(address, nowMs)) {
             throw new DeliveryException(
                     "more than " + NotificationRateLimiter.PER_MINUTE_MAX + " messages a minute (expected: fewer)");
         }
         if (channel.kind() == ChannelKind.EMAIL) {
-            MailMessage.send(channel, alertNotification, nowMs);
+            MailMessage.send(channel, notification, nowMs);
             return;
         }
         try {
-            ChatMessage.send(channel, alertNotification, nowMs);
+            ChatMessage.send(channel, notification, nowMs);
         } catch (IOException unreachable) {
             throw new DeliveryException(
                     unreachable.getClass().getSimpleName() + ": " + redactedMessage(channel, unreachable));

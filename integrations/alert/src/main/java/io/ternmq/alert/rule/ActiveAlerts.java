@@ -2,7 +2,6 @@ package io.ternmq.alert.rule;
 
 import io.ternmq.admin.AlertRule;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,21 +38,20 @@ public final class ActiveAlerts {
     /** Applies a rule's current violations. */
     public void update(AlertRule rule, List<RuleViolation> findings, long nowMs) {
         Set<String> found = new HashSet<>();
-        for (RuleViolation ruleViolation : findings) {
-            found.add(ruleViolation.subject());
-            Alert.Key key = new Alert.Key(rule.name(), ruleViolation.subject());
+        for (RuleViolation violation : findings) {
+            found.add(violation.subject());
+            Alert.Key key = new Alert.Key(rule.name(), violation.subject());
             State state = states.get(key);
             if (state == null) {
-                if (!ruleViolation.canStartAlert() || states.size() >= COUNT_MAX) {
+                if (!violation.canStartAlert() || states.size() >= COUNT_MAX) {
                     continue;
                 }
                 Instant since = Instant.ofEpochMilli(nowMs);
-                state = new State(
-                        new Alert(rule.name(), ruleViolation.subject(), since, ruleViolation.text()), false, nowMs);
+                state = new State(new Alert(rule.name(), violation.subject(), since, violation.text()), false, nowMs);
                 states.put(key, state);
             }
             state.seenMs = nowMs;
-            state.alert = new Alert(rule.name(), ruleViolation.subject(), state.alert.since(), ruleViolation.text());
+            state.alert = new Alert(rule.name(), violation.subject(), state.alert.since(), violation.text());
             state.active |= nowMs - state.alert.since().toEpochMilli() >= rule.forMs();
         }
         states.entrySet()
@@ -69,12 +67,9 @@ public final class ActiveAlerts {
 
     /** Returns the firing alerts, in no particular order. */
     public List<Alert> list() {
-        List<Alert> active = new ArrayList<>();
-        states.values().forEach(state -> {
-            if (state.active) {
-                active.add(state.alert);
-            }
-        });
-        return active;
+        return states.values().stream()
+                .filter(state -> state.active)
+                .map(state -> state.alert)
+                .toList();
     }
 }

@@ -127,8 +127,7 @@ public final class RuleEvaluator {
                         stored.value(),
                         NameEscaping.unescape(stored.text()),
                         stored.canStartAlert()))
-                .filter(ruleViolation ->
-                        ruleViolation.value() > rule.above() && rule.appliesTo(ruleViolation.subject()))
+                .filter(violation -> violation.value() > rule.above() && rule.appliesTo(violation.subject()))
                 .toList();
     }
 
@@ -194,14 +193,10 @@ public final class RuleEvaluator {
         List<RuleViolation> found = new ArrayList<>();
         added.forEach((group, count) -> {
             if (count > rule.above()) {
-                found.add(new RuleViolation(
-                        group,
-                        count,
-                        count
-                                + (count == 1
-                                        ? " message of group " + group + " became a dead letter within 15 minutes"
-                                        : " messages of group " + group + " became dead letters within 15 minutes"),
-                        true));
+                String text = count == 1
+                        ? "1 message of group " + group + " became a dead letter within 15 minutes"
+                        : count + " messages of group " + group + " became dead letters within 15 minutes";
+                found.add(new RuleViolation(group, count, text, true));
             }
         });
         return found;
@@ -213,11 +208,8 @@ public final class RuleEvaluator {
                 .max(Comparator.comparingLong(reading -> part.apply(reading).value()))
                 .orElseThrow();
         State state = part.apply(worst);
-        return List.of(new RuleViolation(
-                RuleViolation.SERVER,
-                state.value(),
-                readings.size() == 1 ? state.text() : worst.shard() + ": " + state.text(),
-                true));
+        String text = readings.size() == 1 ? state.text() : worst.shard() + ": " + state.text();
+        return List.of(new RuleViolation(RuleViolation.SERVER, state.value(), text, true));
     }
 
     /**

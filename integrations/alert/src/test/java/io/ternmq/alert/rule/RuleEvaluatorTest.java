@@ -88,7 +88,7 @@ class RuleEvaluatorTest {
 
     @Test
     void textsUseTheSingularAndUnescapedNames() {
-        Map<String, GroupLag> lags = Map.of("shop%2Ebilling", new GroupLag(1, 5_000, "order%2Ecreated", 0));
+        Map<String, GroupLag> lags = Map.of("shop%2Ebilling", new GroupLag(1, 5_000, "order%2Ecreated", 0, 0, null));
         Map<String, Sent> sent = Map.of("order%2Ecreated", new Sent(1, 6_000, 6_000));
         ruleEvaluator.update(0, List.of(Reading.unknown("a")));
         ruleEvaluator.update(1, List.of(new Reading("a", lags, Map.of("shop%2Ebilling", 1L), sent, WELL, WELL)));
@@ -119,7 +119,7 @@ class RuleEvaluatorTest {
     }
 
     private static Reading waiting(String shard, long messages, long waitingMs, int members) {
-        GroupLag lag = new GroupLag(messages, waitingMs, "t-" + shard, members);
+        GroupLag lag = new GroupLag(messages, waitingMs, "t-" + shard, members, 0, null);
         return new Reading(shard, Map.of("billing", lag), Map.of(), Map.of(), WELL, WELL);
     }
 

@@ -13,10 +13,10 @@ import java.util.List;
 
 /** REST resource for the host's disk and memory usage. */
 public final class HostResource {
-    private final Path folder;
+    private final Path directory;
 
-    public HostResource(Path folder) {
-        this.folder = folder;
+    public HostResource(Path directory) {
+        this.directory = directory;
     }
 
     /**
@@ -34,7 +34,7 @@ public final class HostResource {
 
     private Host host() {
         try {
-            Path existing = folder.toAbsolutePath();
+            Path existing = directory.toAbsolutePath();
             while (!Files.exists(existing) && existing.getParent() != null) { // it may be created on demand
                 existing = existing.getParent();
             }
@@ -42,7 +42,7 @@ public final class HostResource {
             MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
             return new Host(disk.getTotalSpace(), disk.getUsableSpace(), heap.getMax(), heap.getUsed());
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the disk usage of " + folder, e);
+            throw new UncheckedIOException("Cannot read the disk usage of " + directory, e);
         }
     }
 }

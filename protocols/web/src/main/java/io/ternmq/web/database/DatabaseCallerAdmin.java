@@ -86,10 +86,10 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
         return services.accounts.admin(caller.principal());
     }
 
-    private AlertOperations currentAlerts() {
+    private Alerts currentAlerts() {
         services.settings.refresh();
         services.alerts.reload(false);
-        return new AlertOperations(services.alerts);
+        return services.alerts;
     }
 
     @Override
