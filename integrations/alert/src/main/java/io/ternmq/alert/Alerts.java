@@ -471,7 +471,14 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             checkLimit("silences", silences, added.id());
             silences.put(added.id(), added);
         }
-        store.put(EntryKind.SILENCE, added.id(), added);
+        try {
+            store.put(EntryKind.SILENCE, added.id(), added);
+        } catch (RuntimeException notStored) {
+            synchronized (this) {
+                silences.remove(added.id());
+            }
+            throw notStored;
+        }
         return added.view();
     }
 

@@ -1,0 +1,46 @@
+package io.ternmq.alert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.request.RejectedException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class AlertsTest {
+
+    @Test
+    void aSilenceThatCannotBeStoredSuppressesNothing() {
+        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000)) {
+            assertThatThrownBy(() -> alerts.silence("*", "*", Duration.ofHours(1), ""))
+                    .isInstanceOf(RejectedException.class);
+            assertThat(alerts.silences()).isEmpty();
+        }
+    }
+
+    private static final class UnwritableStore implements SettingStore {
+        @Override
+        public Map<SettingKey, String> committed() {
+            return Map.of();
+        }
+
+        @Override
+        public void put(SettingKey key, String value) {
+            throw RejectedException.busy();
+        }
+
+        @Override
+        public void delete(SettingKey key) {
+            throw RejectedException.busy();
+        }
+
+        @Override
+        public <T> T change(Function<Edit, T> rule) {
+            throw RejectedException.busy();
+        }
+    }
+}
