@@ -62,12 +62,7 @@ public interface AccountAdmin {
         PUT,
         CHANGE
     }
-    /**
-     * A newly created token.
-     *
-     * @param token the secret value, which is revealed only this once
-     * @param view its metadata
-     */
+    /** @param token the secret value, which is revealed only this once */
     record NewToken(String token, TokenView view) {
         /** Omits the secret. */
         @Override

@@ -7,9 +7,6 @@ import java.util.List;
  * A user without credentials.
  *
  * @param name unique; RocketMQ clients call it the access key
- * @param role the global role
- * @param hasPassword whether the user can log in with a password
- * @param hasSecret whether applications can sign as this user
  * @param grants permissions in addition to the role
  */
 public record AccountView(

@@ -19,7 +19,6 @@ public final class AdminException extends RuntimeException {
     private final Kind kind;
     private final String code;
 
-    /** The class of error, which tells the caller how to react. */
     public enum Kind {
         INVALID,
         FORBIDDEN,
@@ -80,7 +79,6 @@ public final class AdminException extends RuntimeException {
         return kind;
     }
 
-    /** Returns whether the operation may succeed if it is repeated later. */
     public boolean isTransient() {
         return kind == Kind.BUSY || kind == Kind.UNAVAILABLE;
     }

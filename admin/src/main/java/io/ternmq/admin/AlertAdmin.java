@@ -26,7 +26,6 @@ public interface AlertAdmin {
 
     ChannelStatus channel(String name);
 
-    /** Creates or replaces a channel. */
     @Audited(value = "alert channel set", parameters = "subject")
     ChannelStatus putChannel(String name, ChannelChange change);
 
@@ -34,7 +33,6 @@ public interface AlertAdmin {
     @Audited("alert channel delete")
     ChannelStatus deleteChannel(String name);
 
-    /** Sends a test notification. */
     @Requires(Role.OPERATOR)
     TestResult test(String channel);
 
@@ -50,12 +48,7 @@ public interface AlertAdmin {
     @Audited("alert silence delete")
     Silence unsilence(String id);
 
-    /**
-     * An active alert.
-     *
-     * @param subject the group, topic or schedule, or "server"
-     * @param silenced whether notifications are currently suppressed
-     */
+    /** @param subject the group, topic or schedule, or "server" */
     record ActiveAlert(String rule, String subject, Instant since, String text, boolean silenced) {}
 
     /**
@@ -117,7 +110,6 @@ public interface AlertAdmin {
         }
     }
 
-    /** The result of a test notification. */
     record TestResult(boolean delivered, @Nullable String problem) {}
 
     /** Suppresses the notifications for matching rules and subjects. */

@@ -7,12 +7,9 @@ import java.util.regex.Pattern;
 /**
  * An alert rule. Stored as JSON.
  *
- * @param watch the metric
  * @param above the threshold; higher values violate the rule
  * @param of name patterns of the groups, topics or schedules to include, with {@code *} as wildcard; empty for all
- * @param except name patterns to exclude
  * @param forMs how long a violation must last before the alert fires
- * @param repeatMs the repeat interval of notifications
  * @param channels the channels to notify; empty for all
  */
 public record AlertRule(
@@ -108,7 +105,6 @@ public record AlertRule(
         return next == glob.length();
     }
 
-    /** Rejects an invalid rule or channel name. */
     public static void checkName(String name) {
         check(NAME.matcher(name).matches(), "name: " + name, "1 to 100 letters, digits, dots, hyphens or underscores");
     }

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The log of all {@link Audited} operations and of failed logins. */
 public interface AuditAdmin {
-    /** The internal topic that stores the entries. */
     String TOPIC = "TERN_AUDIT";
 
     /**
@@ -16,8 +15,6 @@ public interface AuditAdmin {
     Page<Entry> list(@Nullable String text, Page.Request page);
 
     /**
-     * An entry.
-     *
      * @param json an object with {@code when}, {@code who}, {@code action}, {@code subject} and further details
      * @param broker the shard that stores it; null if there is only one
      */

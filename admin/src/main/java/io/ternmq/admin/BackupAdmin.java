@@ -57,13 +57,10 @@ public interface BackupAdmin {
     void complete(BackupSummary backup);
 
     /**
-     * A complete backup.
-     *
      * @param time the backup holds everything that was acknowledged until this time
      * @param earliest the earliest point in time that it can restore
      * @param bytes its size, including what it shares with other backups
      * @param copiedBytes the bytes that it does not share with earlier backups
-     * @param corrupt whether it includes corrupt or missing ranges of the log
      * @param needsKey whether it holds secrets that are encrypted with the server's key, which no backup includes
      */
     record BackupSummary(
@@ -87,13 +84,10 @@ public interface BackupAdmin {
     record BackupProgress(int shard, int shards, long copiedBytes, long totalBytes) {}
 
     /**
-     * The state of backups.
-     *
      * @param destination the server's configured destination; empty if it has none
      * @param intervalSeconds the time between scheduled backups; 0 without a schedule
      * @param keep the number of backups that the server keeps; 0 for all
      * @param last the last complete backup, wherever it was written
-     * @param running the server's backup in progress
      * @param failure why the server's last backup failed or has a problem; null after a success
      * @param restoreId the random id of the restore that created this server's data; null if it was never restored
      */
@@ -122,7 +116,6 @@ public interface BackupAdmin {
             List<Base> bases,
             String keyFingerprint) {}
 
-    /** A range of log positions. */
     record Extent(long begin, long end) {}
 
     /**
@@ -139,7 +132,6 @@ public interface BackupAdmin {
      *
      * @param checksum the CRC-32C of the bytes
      * @param lastPosition the position of the last valid entry, or {@link #NO_ENTRY}
-     * @param lastChecksum that entry's checksum
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Entries(byte[] bytes, int checksum, boolean corrupt, long lastPosition, long lastChecksum) {}

@@ -34,7 +34,6 @@ public interface ClusterAdmin {
     @Audited("server bundle")
     Map<String, String> supportFiles(String address);
 
-    /** Returns whether topics are advertised to RocketMQ producers. */
     boolean offersWrites();
 
     /**
@@ -45,8 +44,6 @@ public interface ClusterAdmin {
     void offerWrites(boolean offered);
 
     /**
-     * The status of a node.
-     *
      * @param address its client address
      * @param role leader, follower, copies (a learner that is still syncing) or silent (unreachable)
      * @param behind its lag in Raft log entries, as far as the other nodes know

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * A consumer's self-reported runtime status. gRPC clients report only a thread dump.
  *
  * @param settings its configuration, under the names its client library uses
- * @param subscriptions its subscriptions
- * @param partitions its state per partition
- * @param topics its throughput per topic
  * @param threads the thread dump; null if not requested or not provided
  */
 public record ConsumerReport(
@@ -20,16 +17,10 @@ public record ConsumerReport(
         List<Held> partitions,
         List<Pace> topics,
         @Nullable String threads) {
-    /**
-     * A subscription.
-     *
-     * @param filter tags or an SQL expression; * matches everything
-     */
+    /** @param filter tags or an SQL expression; * matches everything */
     public record Wanted(@Name String topic, String filter) {}
 
     /**
-     * The consumer's state for one partition.
-     *
      * @param committedOffset the offset it reports; null if it consumes by lease
      * @param heldMessages messages fetched but not yet processed
      * @param locked whether it holds the lock for ordered consumption

@@ -10,11 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConsumerTrial(
         Verdict verdict, @Nullable String detail, @Nullable Long tookMs) {
-    /** The consumer's result. */
     public enum Verdict {
         CONSUMED,
         FAILED,
-        /** The consumer does not support consuming directly. */
         UNSUPPORTED
     }
 }

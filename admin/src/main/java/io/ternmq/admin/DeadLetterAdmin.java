@@ -12,10 +12,8 @@ import org.jspecify.annotations.Nullable;
  * that every group of that topic receives it. Both keep the dead letter and, atomically, mark it as redriven.
  */
 public interface DeadLetterAdmin {
-    /** The maximum number of ids in one {@link Redrive}. */
     int IDS_MAX = 1_000;
 
-    /** The maximum number of offsets in one {@link Batch}. */
     int OFFSETS_MAX = 100;
 
     /** Returns the groups with dead letters that the caller may read, sorted by name. */
@@ -35,7 +33,6 @@ public interface DeadLetterAdmin {
     @Requires(Role.APPLICATION)
     Page<DeadLetter> search(@Name @Nullable String group, MessageQuery.Filter filter, Page.Request page);
 
-    /** @param id the producer's message id or the offset id */
     @Requires(Role.APPLICATION)
     DeadLetter get(@Name String group, String id);
 
@@ -108,8 +105,6 @@ public interface DeadLetterAdmin {
     Summary purge(@Name String group);
 
     /**
-     * A group's dead-letter counts.
-     *
      * @param count the retained dead letters
      * @param left those neither retried nor redriven yet
      */
@@ -119,12 +114,7 @@ public interface DeadLetterAdmin {
         }
     }
 
-    /**
-     * A dead letter.
-     *
-     * @param originTopic its original topic; null if unknown
-     * @param isRedriven whether it was retried or redriven
-     */
+    /** @param originTopic its original topic; null if unknown */
     record DeadLetter(
             @Name String group,
             MessageView message,
@@ -149,7 +139,6 @@ public interface DeadLetterAdmin {
         }
     }
 
-    /** The offsets of one {@link #redriveAt}. */
     record Batch(List<Long> offsets) {
         public Batch {
             if (offsets.isEmpty() || offsets.size() > OFFSETS_MAX) {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** All topics, groups, schedules and alerts as one document, without secrets. */
 public interface DefinitionAdmin {
-    /** The version of the document format. */
     int VERSION = 1;
 
     /** Each list of the result is sorted by name. */
@@ -27,11 +26,8 @@ public interface DefinitionAdmin {
             List<AlertRule> alertRules) {}
 
     /**
-     * A topic definition.
-     *
      * @param partitions defaults to 8
      * @param permission a bit mask of 4 (read) and 2 (write); defaults to both
-     * @param attributes its settings by name
      */
     record TopicDefinition(
             @Name String name,
@@ -42,12 +38,7 @@ public interface DefinitionAdmin {
     /**
      * A group definition. Missing values take their defaults.
      *
-     * @param consumeEnabled whether its members may consume
-     * @param broadcastEnabled whether broadcast consumption is allowed
-     * @param ordered whether it consumes in order
-     * @param retriesMax the maximum number of redeliveries
      * @param retryDelaysMs the delay before each retry; null for the classic delay levels
-     * @param attributes its settings by name
      */
     record GroupDefinition(
             @Name String name,

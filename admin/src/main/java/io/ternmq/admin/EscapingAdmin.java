@@ -42,7 +42,6 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
         return (T) Objects.requireNonNull(convert(value, false, NameEscaping::unescape));
     }
 
-    /** Returns a copy of the call with the names in its arguments unescaped. */
     public static AdminCall unescapedCall(AdminCall call) {
         return convertArguments(call, NameEscaping::unescape);
     }

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 /**
  * Permissions on topics, groups or MQTT topic filters.
  *
- * @param kind the resource type
  * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all; for {@link Kind#MQTT}, a
  *     topic filter
  * @param rights at least one
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     private static final String WILDCARD = "*";
 
-    /** The resource type. */
     public enum Kind {
         TOPIC,
         GROUP,
@@ -40,7 +38,6 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         }
     }
 
-    /** The resources that a grant applies to. */
     public record Resource(Kind kind, @Name String pattern) {
         @Override
         public String toString() {

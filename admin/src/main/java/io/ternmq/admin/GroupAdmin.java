@@ -19,7 +19,6 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     List<LaneView> lanes(@Name String name);
 
-    /** Creates or updates a group. */
     @Audited("group set")
     @Requires(Role.APPLICATION)
     GroupView put(@Name String name, Change change);
@@ -53,7 +52,6 @@ public interface GroupAdmin {
         LAG
     }
 
-    /** A canary lane that a group has open on a topic. */
     record LaneView(@Name String topic, String lane) {}
 
     /**
@@ -75,7 +73,6 @@ public interface GroupAdmin {
     /**
      * A group's settings as RocketMQ's tools know them.
      *
-     * @param retryQueues the number of partitions of the retry topic
      * @param notifyMembers whether members are notified immediately when one joins or leaves
      */
     record Settings(

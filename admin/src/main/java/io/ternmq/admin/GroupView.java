@@ -7,17 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer group.
  *
- * @param members the number of connected consumers
  * @param lagMessages the lag over all topics
  * @param lagSeconds the age of the oldest waiting message; 0 if there is none
  * @param givenPerSecond the delivery rate over the last minute
  * @param deadLetters the number of dead letters, including redriven ones
- * @param consumeEnabled whether its members may consume
- * @param broadcastEnabled whether broadcast consumption is allowed
- * @param ordered whether it is declared to consume in order
  * @param retriesMax the number of redeliveries before a message is dead-lettered
  * @param retryDelays the delay before each retry, in ISO 8601; the last one applies to all later retries
- * @param attributes its settings by name
  */
 public record GroupView(
         @Name String name,
@@ -55,8 +50,6 @@ public record GroupView(
     }
 
     /**
-     * A group's lag on a topic.
-     *
      * @param lagSeconds the age of the oldest waiting message; 0 if there is none
      * @param filter the subscription filter; null while no member is connected
      * @param partitions the details per partition; null in a list of groups
@@ -78,8 +71,6 @@ public record GroupView(
     }
 
     /**
-     * A group's lag on a partition.
-     *
      * @param offset the committed offset; null if there is none
      * @param endOffset the offset that the next message will get
      * @param lagSeconds the age of the oldest waiting message; 0 if there is none

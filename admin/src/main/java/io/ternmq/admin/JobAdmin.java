@@ -29,12 +29,8 @@ public interface JobAdmin {
     }
 
     /**
-     * The status of a job.
-     *
      * @param name its description
      * @param total the number of steps at the start
-     * @param done the successful steps
-     * @param failed the failed steps
      * @param failures the reasons of the first failures
      */
     record Job(
@@ -62,8 +58,6 @@ public interface JobAdmin {
     }
 
     /**
-     * The outcome of a step.
-     *
      * @param subject such as a message id
      * @param problem why the step failed; null if it succeeded
      */

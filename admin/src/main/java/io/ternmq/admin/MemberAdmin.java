@@ -8,11 +8,7 @@ public interface MemberAdmin {
     @Requires(Role.APPLICATION)
     List<MemberView> ofGroup(@Name String group);
 
-    /**
-     * Returns consumers and producers. A client appears once per group.
-     *
-     * @param group empty for all
-     */
+    /** @param group empty for all */
     Page<MemberView> list(@Name String group, Page.Request page);
 
     /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */

@@ -40,18 +40,11 @@ public interface MessageAdmin {
             parameters = {"subject", "id", "*"})
     SentMessage resend(@Name String topic, String id, Edit edit);
 
-    /**
-     * Newly arrived messages.
-     *
-     * @param items oldest first
-     * @param cursor to pass to the next call
-     */
+    /** @param items oldest first */
     record Tail(List<MessageView> items, String cursor) {}
     /**
      * Changes to apply when a message is resent. A null component is left unchanged.
      *
-     * @param topic a different target topic
-     * @param body a replacement body
      * @param properties additional properties, under their wire names; an empty value removes a property
      */
     @SuppressWarnings("ArrayRecordComponent")

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * URLs, whereas no valid key contains white space other than the space.
  */
 public final class MessageKeys {
-    /** Describes a valid key, for error messages. */
     public static final String EXPECTED = "a key that is not blank, with no white space but spaces";
 
     private static final char SPACE = ' ';
@@ -19,12 +18,10 @@ public final class MessageKeys {
 
     private MessageKeys() {}
 
-    /** Returns whether the key is not blank, and has no white space other than spaces. */
     public static boolean isValid(String key) {
         return !key.isBlank() && key.chars().noneMatch(c -> c != SPACE && Character.isWhitespace(c));
     }
 
-    /** Returns the stored form of one key. */
     public static String escape(String key) {
         return key.replace(SPACE, STORED_SPACE);
     }

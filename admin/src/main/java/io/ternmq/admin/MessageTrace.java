@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param isReported false if clients do not trace or their events have been deleted
  */
 public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Report> reports, boolean isReported) {
-    /** The state of a message in a group. */
     public enum Standing {
         /** Not yet delivered. */
         WAITING,
@@ -22,13 +21,10 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
         RETRYING,
         /** Acknowledged or filtered out. */
         DONE,
-        /** Dead-lettered. */
         DEAD
     }
 
     /**
-     * The message's history in one group.
-     *
      * @param attempts the known number of unacknowledged deliveries
      * @param failures oldest first
      * @param holder host and port of the consumer that holds the lease; null if no consumer holds a lease, or if the
@@ -44,8 +40,6 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
             @Nullable Instant until) {}
 
     /**
-     * A failed delivery.
-     *
      * @param time when the message was sent back
      * @param attempt the attempt number, from 1
      * @param consumer host and port of the consumer; null if unknown
@@ -59,7 +53,6 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
             @Nullable String reason,
             boolean isLast) {}
 
-    /** The type of a client's trace event. */
     public enum Deed {
         SENT,
         /** Processing began. */
@@ -69,10 +62,7 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
     }
 
     /**
-     * A trace event reported by a client.
-     *
      * @param time by the client's clock
-     * @param deed the event type
      * @param client its host; null if not reported
      * @param tookMs the duration; null for a start event
      * @param isSuccess null for a start event

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param key its keys as {@link MessageKeys} stores them; null if none
  * @param tag null if none
  * @param sent the creation time by the producer's clock
- * @param stored the store time
  * @param sender host and port of the producer
  * @param attempts the number of failed deliveries
- * @param properties user and system properties
  * @param bodyBytes the length of the whole body
  * @param body decompressed if possible, and truncated if requested
  * @param packed whether the body is still compressed, with an unsupported codec

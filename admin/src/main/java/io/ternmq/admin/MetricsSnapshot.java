@@ -5,28 +5,19 @@ import java.util.List;
 /**
  * The metrics of one shard.
  *
- * @param process identifies the process that serves the shard
- * @param families the shard's metrics
  * @param processFamilies the metrics of that process, which are the same for all its shards
  */
 public record MetricsSnapshot(String broker, String process, List<Family> families, List<Family> processFamilies) {
-    /** The kinds of Prometheus metrics. */
     public enum Type {
         COUNTER,
         GAUGE,
         HISTOGRAM
     }
 
-    /**
-     * A metric with all its series.
-     *
-     * @param name without a suffix such as {@code _total}
-     */
+    /** @param name without a suffix such as {@code _total} */
     public record Family(String name, Type type, String help, List<Sample> samples) {}
 
     /**
-     * A series.
-     *
      * @param suffix appended to the family's name
      * @param labels formatted by {@link #labels}
      */

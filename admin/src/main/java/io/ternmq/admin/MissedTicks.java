@@ -6,6 +6,5 @@ public enum MissedTicks {
     LATEST,
     /** Send one message per missed tick, oldest first. */
     ALL,
-    /** Skip the missed ticks. */
     NONE
 }

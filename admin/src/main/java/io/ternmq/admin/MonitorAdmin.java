@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Health, statistics and metrics. */
 public interface MonitorAdmin {
-    /** The maximum number of issues in {@link #attention}. */
     int ISSUES_MAX = 20;
 
     /** The health reason reported by a node that cannot reach any shard. */
@@ -23,7 +22,6 @@ public interface MonitorAdmin {
 
     Stats stats();
 
-    /** Returns what uses the disk or the database. */
     StorageUse storage();
 
     /**
@@ -49,11 +47,7 @@ public interface MonitorAdmin {
         DOWN
     }
 
-    /**
-     * The server's health.
-     *
-     * @param reasons why the status is not UP, each with a remedy
-     */
+    /** @param reasons why the status is not UP, each with a remedy */
     record Health(Status status, @Name List<String> reasons) {}
 
     enum Kind {
@@ -65,7 +59,6 @@ public interface MonitorAdmin {
         DEAD_LETTERS,
         /** Transactions that their producers have neither committed nor rolled back. */
         UNDECIDED,
-        /** The server is unhealthy. */
         SERVER
     }
 
@@ -77,13 +70,9 @@ public interface MonitorAdmin {
     }
 
     /**
-     * An issue.
-     *
      * @param group null for server issues
      * @param topic the topic on which the group has waited longest; null for other kinds
-     * @param messages the number of affected messages
      * @param seconds the age of the oldest affected message; 0 if not applicable
-     * @param detail the reason, if known
      */
     record Attention(
             Kind kind,
@@ -112,7 +101,6 @@ public interface MonitorAdmin {
      * @param topics the number of application topics
      * @param lagMessages undelivered or unacknowledged messages of all groups
      * @param timedMessages scheduled messages that are not due yet
-     * @param undecidedTransactions pending transactions
      */
     record Stats(
             long sentMessages,
@@ -144,6 +132,5 @@ public interface MonitorAdmin {
         }
     }
 
-    /** A metric's value at a time. */
     record Point(Instant time, double value) {}
 }

@@ -75,7 +75,6 @@ public interface MqttAdmin {
             int subscriptions,
             long queuedMessages) {}
 
-    /** @param connected whether the client is connected */
     record MqttSubscriptionView(
             String clientId, String filter, int qos, boolean noLocal, boolean retainAsPublished, boolean connected) {}
 

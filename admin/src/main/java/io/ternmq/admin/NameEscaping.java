@@ -61,8 +61,6 @@ public final class NameEscaping {
     }
 
     /**
-     * Validates a stored name.
-     *
      * @param kind begins the error message
      * @return an error message, or null if the name is valid
      */
@@ -86,7 +84,6 @@ public final class NameEscaping {
         return stored.startsWith("%") && unescape(stored).startsWith("%");
     }
 
-    /** Returns whether a stored name may contain the character. */
     public static boolean isStorable(int c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')

@@ -21,8 +21,6 @@ public record NodeReport(
         List<CertificateExpiry> certificates) {
 
     /**
-     * The disk of the data directory.
-     *
      * @param type the file system, such as ext4
      * @param reserveBytes sends are rejected below this free space
      * @param problem why the directory cannot be used; null if it can. The measurements are then 0
@@ -38,19 +36,13 @@ public record NodeReport(
             @Nullable String problem) {}
 
     /**
-     * The resources of the process.
-     *
      * @param openFilesMax 0 if the operating system does not report it
      * @param heapLiveBytes the heap in use after the last garbage collection
      */
     public record ProcessUse(
             long openFiles, long openFilesMax, int connectionsMax, long heapLiveBytes, long heapMaxBytes) {}
 
-    /**
-     * The broker's address.
-     *
-     * @param isRemotelyReachable whether the server listens on an address that other machines can reach
-     */
+    /** @param isRemotelyReachable whether the server listens on an address that other machines can reach */
     public record Listener(String advertisedHost, int port, boolean isRemotelyReachable) {}
 
     /**

@@ -93,8 +93,6 @@ public interface OffsetAdmin {
     }
 
     /**
-     * The effect of a reset.
-     *
      * @param again the number of consumed messages that will be redelivered
      * @param skipped the number of waiting messages that will be skipped
      * @param isDone false for a preview
@@ -117,12 +115,7 @@ public interface OffsetAdmin {
         }
     }
 
-    /**
-     * The effect of a reset on one partition.
-     *
-     * @param from the previous committed offset; null if there was none
-     * @param to the new offset
-     */
+    /** @param from the previous committed offset; null if there was none */
     record PartitionReset(
             int partition,
             @Nullable Long from,
@@ -146,8 +139,6 @@ public interface OffsetAdmin {
     /**
      * A delivered but unacknowledged message.
      *
-     * @param attempts the number of deliveries
-     * @param standing its lease state
      * @param since the time of the last delivery; null if that was before a restart
      * @param until when it becomes visible again, while it is held or delayed
      * @param holder host and port of the last consumer; null if the delivery was before a restart

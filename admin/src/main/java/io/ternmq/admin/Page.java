@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param next the cursor of the next page; null on the last page
  */
 public record Page<T>(List<T> items, @Nullable String next) {
-    /** The maximum page size. */
     public static final int LIMIT_MAX = 1_000;
 
     public Page {
@@ -23,8 +22,6 @@ public record Page<T>(List<T> items, @Nullable String next) {
     }
 
     /**
-     * A page request.
-     *
      * @param after the {@link Page#next} of the previous page; empty for the first page
      * @param limit 1 to {@value #LIMIT_MAX}
      */
@@ -100,7 +97,6 @@ public record Page<T>(List<T> items, @Nullable String next) {
         }
     }
 
-    /** Reads all pages of a list. */
     public static <T> List<T> all(Function<Request, Page<T>> pages) {
         List<T> items = new ArrayList<>();
         String after = "";

@@ -21,8 +21,6 @@ public record Reading(
         State disk,
         State damage) {
     /**
-     * A group's lag over all topics.
-     *
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message
      * @param retentionPercent how much of its retention the message that will expire first has used up
@@ -55,15 +53,9 @@ public record Reading(
         }
     }
 
-    /**
-     * The state of a server component.
-     *
-     * @param value compared with a rule's threshold; {@code Long.MAX_VALUE} if the component has failed
-     * @param text a human-readable description
-     */
+    /** @param value compared with a rule's threshold; {@code Long.MAX_VALUE} if the component has failed */
     public record State(long value, String text) {}
 
-    /** Returns this sample marked as coming from an unreachable shard. */
     public Reading asUnreachable() {
         return new Reading(shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
     }

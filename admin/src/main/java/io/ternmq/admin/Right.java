@@ -6,7 +6,6 @@ import java.util.stream.Collectors;
 
 /** A permission on a topic or group. */
 public enum Right {
-    /** Send messages to a topic. */
     SEND(1),
     /** Read a topic, or consume as a member of a group. */
     RECEIVE(2),
@@ -23,7 +22,6 @@ public enum Right {
         return bit;
     }
 
-    /** Returns the user-facing name, such as {@code send}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

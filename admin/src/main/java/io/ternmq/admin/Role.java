@@ -12,10 +12,8 @@ public enum Role {
     READER,
     /** May send, receive and change everything except users. */
     OPERATOR,
-    /** Full access. */
     ADMIN;
 
-    /** Returns the user-facing name, such as {@code reader}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -34,14 +34,9 @@ public interface ScheduleAdmin {
     @Audited("schedule run")
     Status run(String name);
 
-    /** Returns the next fire times of a cron expression. */
     List<Instant> times(CronTiming cron, int count);
 
-    /**
-     * A cron expression.
-     *
-     * @param timeZone null for the server's
-     */
+    /** @param timeZone null for the server's */
     record CronTiming(
             String expression, CronForm form, @Nullable String timeZone) {
         @Override
@@ -52,10 +47,7 @@ public interface ScheduleAdmin {
     }
 
     /**
-     * A recurring message.
-     *
      * @param cron null for a fixed interval
-     * @param everyMs the interval
      * @param startMs the first fire time of an interval schedule, in epoch milliseconds; 0 starts a new schedule now,
      *     and keeps the start time of an existing schedule
      * @param paused null keeps the state of an existing schedule
@@ -74,8 +66,6 @@ public interface ScheduleAdmin {
             byte[] body) {}
 
     /**
-     * A schedule with its progress.
-     *
      * @param next the next fire times; empty while it is paused
      * @param last null before the first run
      * @param waiting why the due message cannot be sent yet; normally null

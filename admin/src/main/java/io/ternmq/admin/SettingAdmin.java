@@ -11,11 +11,8 @@ public interface SettingAdmin {
     String LIVE = "live";
 
     /**
-     * A setting with its effective value.
-     *
      * @param source {@code default}, a flag, the name of a file or registry, or {@link #LIVE}
      * @param expected describes the valid values
-     * @param isLive whether it can be changed while the server runs
      */
     record SettingView(String key, String value, String source, String doc, String expected, boolean isLive) {}
 

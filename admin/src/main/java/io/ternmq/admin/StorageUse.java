@@ -25,7 +25,6 @@ public record StorageUse(
         List<TopicBytes> topics) {
     public static final int TOPICS_MAX = 20;
 
-    /** The size of a topic's retained messages. */
     public record TopicBytes(@Name String topic, TopicAdmin.Purpose purpose, long bytes) {
         TopicBytes merge(TopicBytes other) {
             return new TopicBytes(topic, purpose, bytes + other.bytes);

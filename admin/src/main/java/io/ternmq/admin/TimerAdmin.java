@@ -43,18 +43,11 @@ public interface TimerAdmin {
     void move(String handle, @Nullable Instant deliverAt);
 
     /**
-     * A message waiting for its delivery time.
-     *
      * @param handle its recall handle; empty if the message was sent with a delay level, because such a message cannot
      *     be cancelled or rescheduled
-     * @param topic the target topic
      */
     record TimedMessage(String handle, @Name String topic, Instant deliverAt, MessageView message) {}
 
-    /**
-     * The messages that are due next.
-     *
-     * @param complete false if there were too many to examine them all
-     */
+    /** @param complete false if there were too many to examine them all */
     record Listing(List<TimedMessage> messages, boolean complete) {}
 }

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A token's metadata, without its secret value.
  *
- * @param id the public id
  * @param label the owner's description of its purpose
  * @param expiresAt null for never
  */

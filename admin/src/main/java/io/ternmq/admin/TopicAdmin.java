@@ -24,7 +24,6 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     TopicView create(@Name String name, Change change);
 
-    /** Creates or updates a topic. */
     @Audited("topic set")
     @Requires(Role.APPLICATION)
     TopicView put(@Name String name, Change change);
@@ -70,8 +69,6 @@ public interface TopicAdmin {
     }
 
     /**
-     * A filter for listing topics.
-     *
      * @param text a case-insensitive substring of the name; empty for all
      * @param all whether to include retry, dead-letter and internal topics
      */
@@ -121,8 +118,6 @@ public interface TopicAdmin {
             Map<String, String> attributes) {}
 
     /**
-     * A group that consumes a topic.
-     *
      * @param members the number of connected consumers
      * @param lagSeconds the age of the oldest unconsumed message; 0 if there is no lag
      */

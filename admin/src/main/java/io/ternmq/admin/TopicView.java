@@ -13,7 +13,6 @@ import java.util.Map;
  * @param waiting the lag summed over all groups
  * @param type the only message type that it accepts, or "any"
  * @param compacted whether the newest message of each key is retained
- * @param attributes its settings by name
  */
 public record TopicView(
         @Name String name,

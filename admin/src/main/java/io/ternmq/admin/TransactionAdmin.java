@@ -18,10 +18,7 @@ public interface TransactionAdmin {
     void rollBack(long id);
 
     /**
-     * A pending transaction.
-     *
      * @param producerGroup the group that receives its transaction checks
-     * @param checks the number of checks so far
      * @param topic the target topic on commit; null if the message is unreadable
      * @param message null if it is unreadable
      */

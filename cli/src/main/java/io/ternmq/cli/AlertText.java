@@ -40,11 +40,7 @@ final class AlertText {
         }
     }
 
-    /**
-     * Parses a duration such as 5m or PT1H30M; a number without a unit is in milliseconds.
-     *
-     * @throws UsageException if it is invalid
-     */
+    /** Parses a duration such as 5m or PT1H30M; a number without a unit is in milliseconds. */
     static Duration duration(String option, String text) {
         try {
             return TIME.parse(text).map(Duration::ofMillis).orElseGet(() -> Duration.parse(text));

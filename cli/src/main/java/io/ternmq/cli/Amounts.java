@@ -12,20 +12,12 @@ public final class Amounts {
 
     private Amounts() {}
 
-    /**
-     * Parses a size; a number without a unit is in bytes.
-     *
-     * @throws UsageException if the value is invalid
-     */
+    /** Parses a size; a number without a unit is in bytes. */
     static long bytes(String option, String text, long min, long max) {
         return parse(option, text, Quantity.bytes(min, max));
     }
 
-    /**
-     * Parses a duration; a number without a unit is in seconds.
-     *
-     * @throws UsageException if the value is invalid
-     */
+    /** Parses a duration; a number without a unit is in seconds. */
     public static Duration duration(String option, String text, Duration min, Duration max) {
         boolean isBare = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
         Quantity type = Quantity.time(min.toMillis(), max.toMillis());
@@ -37,11 +29,6 @@ public final class Amounts {
         return Quantity.time(0, Long.MAX_VALUE).format(ms);
     }
 
-    /**
-     * Parses an on/off value.
-     *
-     * @throws UsageException if the value is invalid
-     */
     static boolean isOn(String option, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "on", "true", "yes" -> true;
@@ -55,7 +42,6 @@ public final class Amounts {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** @throws UsageException if the text names no constant */
     static <E extends Enum<E>> E constant(String option, Class<E> type, String text) {
         List<String> names =
                 Stream.of(type.getEnumConstants()).map(Amounts::name).toList();
@@ -66,7 +52,6 @@ public final class Amounts {
         return type.getEnumConstants()[index];
     }
 
-    /** @throws UsageException if the value is invalid */
     public static long parse(String option, String text, Quantity type) {
         return type.parse(text.strip())
                 .orElseThrow(() -> new UsageException(

@@ -1,10 +1,7 @@
 package io.ternmq.cli;
 
 /**
- * The parameters of a benchmark.
- *
  * @param threadCount the number of senders, each with its own connection
- * @param sizeBytes the body size
  * @param seconds the measurement time
  * @param inFlight the in-flight sends per thread
  * @param rate the total messages per second; 0 for unlimited

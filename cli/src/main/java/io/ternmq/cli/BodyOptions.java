@@ -12,7 +12,6 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for the message body and the number of messages. */
 final class BodyOptions {
 
     static final int SIZE_MAX = 4 << 20;
@@ -33,10 +32,7 @@ final class BodyOptions {
             description = "send it N times (default: ${DEFAULT-VALUE})")
     private long count;
 
-    /**
-     * @param lineBytesMax the limit for a line of standard input
-     * @throws UsageException when the options contradict each other
-     */
+    /** @param lineBytesMax the limit for a line of standard input */
     MessageBodies open(InputStream standardInput, int lineBytesMax) throws IOException {
         Ranges.check("--count", count, 1, Long.MAX_VALUE);
         int sizeBytes = size.isEmpty() || size.equals("0") ? 0 : (int) Amounts.bytes("--size", size, 1, SIZE_MAX);

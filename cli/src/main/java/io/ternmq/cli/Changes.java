@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Formats the differences between two sets of settings. */
 final class Changes {
 
     private Changes() {}

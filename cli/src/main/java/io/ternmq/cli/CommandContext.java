@@ -9,12 +9,7 @@ import java.io.PrintWriter;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * The dependencies of every command.
- *
- * @param clock the wall clock
- * @param nanoClock the monotonic clock
- */
+/** The dependencies of every command. */
 public record CommandContext(Console console, EpochClock clock, NanoClock nanoClock, ServerParts serverParts) {
 
     public PrintWriter out() {

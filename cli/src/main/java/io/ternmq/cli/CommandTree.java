@@ -14,7 +14,6 @@ import picocli.CommandLine;
  */
 final class CommandTree {
 
-    /** Commands that are unavailable for a queue in a database. */
     static final Set<String> ONLY_FOR_SERVERS =
             Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings", "mqtt");
 

@@ -97,7 +97,6 @@ final class DeadLetterChange {
         return Optional.of(EditorSession.edit(old, System.getenv()));
     }
 
-    /** Returns whether the message would be resent unchanged. */
     boolean isUnchanged(byte[] old, Optional<byte[]> body) {
         return changesNothingElse() && body.isPresent() && Arrays.equals(body.get(), old);
     }

@@ -41,10 +41,8 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
         return found;
     }
 
-    /** A dead letter and the shard that holds it. */
     record Located(DeadLetterShard shard, DeadLetter letter) {}
 
-    /** @throws InvalidRequestException if there is no dead letter at the offset */
     static Located at(List<DeadLetterShard> shards, long offset) {
         DeadLetterShard shard = shards.get(0);
         if (shards.size() > 1) {
@@ -62,8 +60,6 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
     /**
      * Returns the newest dead letter with the given id. Several can have the same id, because a redriven message may
      * have failed again.
-     *
-     * @throws InvalidRequestException if no dead letter has the id
      */
     static Located withId(List<DeadLetterShard> shards, String id) {
         return shards.stream()

@@ -8,7 +8,6 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options and logic shared by {@code tern dlq retry} and {@code tern dlq redrive}. */
 abstract class DlqResendCommand extends QueueCommand {
 
     private static final int RATE_MAX = 100_000;

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Lets the user edit a text in their preferred editor. */
 final class EditorSession {
 
     private static final boolean IS_WINDOWS = File.separatorChar == '\\';

@@ -4,7 +4,6 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.Ranges;
-import io.ternmq.cli.terminal.UsageException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -89,7 +88,6 @@ final class GroupOptions {
             description = "on delivers the messages of an ordering key one at a time")
     private @Nullable String ordered;
 
-    /** @throws UsageException if an option is invalid */
     GroupAdmin.Change change(ServerOptions server) {
         server.requireServerFor("--rate", rate);
         server.requireServerFor("--client-rate", clientRate);
@@ -157,7 +155,6 @@ final class GroupOptions {
         return fields;
     }
 
-    /** Returns the fields of a new group. */
     static Map<String, Object> defaults() {
         return fields(new GroupAdmin.Settings("", true, true, false, 1, RETRIES, true, Map.of(), Backoff.CLASSIC));
     }

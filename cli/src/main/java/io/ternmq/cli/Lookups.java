@@ -63,11 +63,7 @@ final class Lookups {
         }
     }
 
-    /**
-     * Returns a delayed message that can be moved and cancelled.
-     *
-     * @throws InvalidRequestException if there is none
-     */
+    /** Returns a delayed message that can be moved and cancelled. */
     static TimerAdmin.TimedMessage timer(AdminAreas admin, String topic, String id) {
         TimerAdmin.TimedMessage found = admin.timers().next(topic, id, 1).messages().stream()
                 .findFirst()

@@ -29,7 +29,6 @@ interface MessageBodies extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** Returns a source that repeats one body. */
     static MessageBodies repeated(byte[] body, long count) {
         return new MessageBodies() {
             private long left = count;

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Formats a message as one line of text or as one JSON object. */
 final class MessageFormat {
 
     private MessageFormat() {}

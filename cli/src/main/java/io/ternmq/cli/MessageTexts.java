@@ -12,7 +12,6 @@ final class MessageTexts {
 
     private MessageTexts() {}
 
-    /** @throws UsageException if the key is invalid */
     static void checkKey(String option, String key) {
         if (!MessageKeys.isValid(key) || !isStorable(key)) {
             throw new UsageException(option + ": '" + key + "' (expected: " + MessageKeys.EXPECTED + ")");

@@ -10,7 +10,6 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Suggests corrections for unknown commands and options. */
 final class Misspelling {
 
     /** The names that other tools use for the same commands. */

@@ -34,7 +34,6 @@ final class MqttCommands extends HelpOption {
         this.context = context;
     }
 
-    /** The options of the commands that list. */
     static final class ListOptions {
         @Mixin
         final ServerOptions server = new ServerOptions();

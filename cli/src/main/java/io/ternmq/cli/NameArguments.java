@@ -10,12 +10,10 @@ final class NameArguments {
 
     private NameArguments() {}
 
-    /** @throws UsageException if the topic name is invalid */
     static String checkTopic(String name) {
         return check("TOPIC", name);
     }
 
-    /** @throws UsageException if the group name is invalid */
     static String checkGroup(String name) {
         return check("GROUP", name);
     }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that replace a message's body. */
 final class NewBodyOptions {
 
     @Option(names = "--body", paramLabel = "TEXT", description = "new body")
@@ -21,11 +20,7 @@ final class NewBodyOptions {
         return text != null || file != null;
     }
 
-    /**
-     * Returns the new body; empty if none is given.
-     *
-     * @throws UsageException if the options conflict
-     */
+    /** Returns the new body; empty if none is given. */
     Optional<byte[]> body() throws IOException {
         if (text != null && file != null) {
             throw new UsageException("--body and --file together (expected: one of them)");

@@ -48,7 +48,6 @@ final class PipelinedSender {
     /**
      * @param timeout the timeout of one attempt
      * @param retryDuration how long to retry while the server is unavailable; may be zero
-     * @param json whether to print JSON
      */
     record Options(Duration timeout, Duration retryDuration, boolean json) {}
 
@@ -91,7 +90,6 @@ final class PipelinedSender {
         context.out().flush();
     }
 
-    /** Flushes and prints the summary. */
     void finish() {
         flush();
         progress.clear();

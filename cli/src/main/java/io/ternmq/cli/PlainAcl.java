@@ -96,7 +96,6 @@ final class PlainAcl {
                 .toList();
     }
 
-    /** Returns one warning for each entry that is not imported. */
     List<String> warnings() {
         return warnings;
     }

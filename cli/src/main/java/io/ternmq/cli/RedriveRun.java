@@ -135,8 +135,6 @@ final class RedriveRun {
     }
 
     /**
-     * Prints the result and returns the exit status.
-     *
      * @param namesTopics whether the text output includes the number of redriven messages per topic; false for a queue
      *     in a database
      */

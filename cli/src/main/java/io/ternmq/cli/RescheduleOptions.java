@@ -5,7 +5,6 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for the new delivery time of a delayed message. */
 final class RescheduleOptions {
 
     /**

@@ -110,7 +110,6 @@ public final class ServerOptions {
         return options;
     }
 
-    /** Returns whether {@code --connect} is on the command line. */
     public boolean isConnectGiven() {
         return connect != null;
     }
@@ -123,7 +122,6 @@ public final class ServerOptions {
         return RestConnection.isHttp(connect());
     }
 
-    /** Returns whether {@code --token} is on the command line. */
     boolean isTokenGiven() {
         return token != null;
     }
@@ -323,16 +321,10 @@ public final class ServerOptions {
                 "--connect: '" + connect() + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
     }
 
-    /** @throws UsageException if {@code --timeout} is out of range */
     Duration timeout() {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    /**
-     * Connects to a server or a database, depending on the address.
-     *
-     * @param createTables whether to create missing tables in a database
-     */
     QueueAccess queue(CommandContext context, boolean createTables) {
         if (isHttp()) {
             return new RestQueue(http("--connect", connect(), timeout()), context.clock(), context.nanoClock());
@@ -340,11 +332,6 @@ public final class ServerOptions {
         return isDatabase() ? database(context, createTables) : new ServerQueue(open(context));
     }
 
-    /**
-     * Connects to a queue in a database.
-     *
-     * @param createTables whether to create missing tables
-     */
     private DatabaseQueueAccess database(CommandContext context, boolean createTables) {
         Duration requestTimeout = timeout();
         DatabaseUrl.requireDriver(connect());

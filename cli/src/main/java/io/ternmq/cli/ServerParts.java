@@ -16,13 +16,10 @@ public interface ServerParts {
     /** Returns the flags of {@code tern server}, for help and completion only: the server parses them itself. */
     CommandSpec server();
 
-    /** Returns the subcommands of {@code tern cluster} by name. */
     Map<String, Supplier<CommandLine>> cluster(CommandContext context);
 
-    /** Returns the subcommands of {@code tern log} by name. */
     Map<String, Supplier<CommandLine>> log(CommandContext context);
 
-    /** Returns {@code tern backup} with its subcommands. */
     CommandLine backup(CommandContext context);
 
     CommandLine restore(CommandContext context);

@@ -3,7 +3,6 @@ package io.ternmq.cli;
 import io.ternmq.cli.terminal.HelpOption;
 import picocli.CommandLine.Command;
 
-/** The root command, which only lists the subcommands. */
 @Command(
         name = "tern",
         description = "TernMQ: a lightweight message queue that RocketMQ clients use unchanged.",

@@ -55,11 +55,7 @@ public final class TimeArgument {
 
     private TimeArgument() {}
 
-    /**
-     * Parses a time that is not in the future, and returns epoch milliseconds.
-     *
-     * @throws UsageException if it is invalid or out of range
-     */
+    /** Parses a time that is not in the future, and returns epoch milliseconds. */
     public static long past(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
         if (timeMs > nowMs || (timeMs < EARLIEST_MS && timeMs != 0)) {
@@ -69,21 +65,13 @@ public final class TimeArgument {
         return timeMs;
     }
 
-    /**
-     * Parses a past or future time, and returns epoch milliseconds.
-     *
-     * @throws UsageException if it is invalid or out of range
-     */
+    /** Parses a past or future time, and returns epoch milliseconds. */
     static long any(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
         return timeMs > nowMs && timeMs - nowMs <= TEN_YEARS_MS ? timeMs : past(option, text, nowMs);
     }
 
-    /**
-     * Parses a future time, and returns epoch milliseconds.
-     *
-     * @throws UsageException if it is invalid or out of range
-     */
+    /** Parses a future time, and returns epoch milliseconds. */
     static long future(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
         if (timeMs <= nowMs || timeMs - nowMs > TEN_YEARS_MS) {

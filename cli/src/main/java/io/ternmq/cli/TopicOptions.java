@@ -79,7 +79,6 @@ final class TopicOptions {
                     + "removes the limit")
     private @Nullable String retentionSize;
 
-    /** @throws UsageException if an option is invalid */
     TopicAdmin.Change change(ServerOptions server) {
         if (queueCount != null) {
             Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
@@ -161,7 +160,6 @@ final class TopicOptions {
         };
     }
 
-    /** Returns the message type given on this command line, if any. */
     Optional<String> givenType() {
         return Optional.ofNullable(type).map(text -> text.toLowerCase(Locale.ROOT));
     }

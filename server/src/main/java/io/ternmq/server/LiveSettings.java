@@ -120,7 +120,6 @@ final class LiveSettings {
         }
     }
 
-    /** Stops watching the registry. */
     void close() {
         RegistrySettings source = registry;
         if (source != null) {

@@ -19,7 +19,6 @@ public enum LogLevel {
         apply(context, Level.toLevel(System.getProperty(DEFAULT_PROPERTY), Level.INFO));
     }
 
-    /** Sets the level of this process to that of the settings. */
     static void apply(ServerConfig config) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             if (config.isSet(ServerSetting.LOGGING_LEVEL)) {

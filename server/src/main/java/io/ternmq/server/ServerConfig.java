@@ -73,7 +73,6 @@ public final class ServerConfig {
         return registry == null ? Optional.empty() : registry.recovery();
     }
 
-    /** Returns whether a source has given the setting a value. */
     boolean isSet(Setting<?> setting) {
         return rawValueByKey.containsKey(setting.key());
     }

@@ -8,8 +8,6 @@ import java.util.Optional;
  *
  * @param key its name in files and in {@code --set}
  * @param defaultText the default, as text; may be empty if the type allows it
- * @param doc the description for users
- * @param <T> the type of the parsed value
  */
 public record Setting<T>(String key, ValueType<T> type, String defaultText, String doc) {
 
@@ -19,12 +17,7 @@ public record Setting<T>(String key, ValueType<T> type, String defaultText, Stri
         }
     }
 
-    /**
-     * Parses a value of this setting.
-     *
-     * @param source where the value came from, for the error message
-     * @throws SettingException if the value is invalid
-     */
+    /** @param source where the value came from, for the error message */
     T parse(String text, String source) {
         Optional<T> value = type.parse(text);
         return value.orElseThrow(() -> new SettingException(errorMessage(key, text, type) + " in " + source));

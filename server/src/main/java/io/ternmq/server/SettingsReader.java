@@ -50,11 +50,7 @@ public final class SettingsReader {
         return this;
     }
 
-    /**
-     * Reads a UTF-8 properties file.
-     *
-     * @throws SettingException if it cannot be read, or a key or value is invalid
-     */
+    /** @throws SettingException if it cannot be read, or a key or value is invalid */
     public SettingsReader file(Path file) {
         Properties properties;
         try {
@@ -148,7 +144,6 @@ public final class SettingsReader {
         return this;
     }
 
-    /** @throws SettingException if the key is unknown */
     static Setting<?> find(String key, String source) {
         return ServerSetting.find(key)
                 .orElseThrow(() -> new SettingException("unknown setting '" + key + "' in " + source

@@ -5,7 +5,6 @@ import io.ternmq.node.pubsub.TopicRules;
 import java.util.List;
 import java.util.Optional;
 
-/** The type of {@code mqtt.topic-map}. */
 final class TopicMapType implements ValueType<List<TopicRules.MappingRule>> {
     @Override
     public Optional<List<TopicRules.MappingRule>> parse(String text) {

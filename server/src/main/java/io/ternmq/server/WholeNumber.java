@@ -28,7 +28,6 @@ record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Inte
         return of(3, 65_535);
     }
 
-    /** Returns a copy that also accepts 0. */
     WholeNumber orZeroFor(String meaning) {
         return new WholeNumber(min, max, meaning);
     }

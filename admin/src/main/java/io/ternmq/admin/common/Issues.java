@@ -22,14 +22,11 @@ public final class Issues {
     private static final int CHECKS_MIN = 3;
     private static final int PENDING_MAX = 100;
 
-    /** The property that holds the reason why a delivery failed. */
     private static final String FAILURE = "FAILURE";
 
     private Issues() {}
 
     /**
-     * Returns the result of {@link MonitorAdmin#attention}.
-     *
      * @param ofServer the issues of the server or database itself
      * @param lags by group
      */

@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Jobs implements JobAdmin {
     static final int RUNNING_MAX = 16;
-    /** The number of finished jobs that are retained. */
     static final int ENDED_MAX = 100;
-    /** The number of failures reported with a job. */
     static final int FAILURES_MAX = 20;
     /** The maximum number of step outcomes kept per job. The outcomes of later steps are not recorded. */
     static final int OUTCOMES_MAX = 1_000;
@@ -77,12 +75,7 @@ public final class Jobs implements JobAdmin {
         return find(id).outcomes();
     }
 
-    /**
-     * Starts a job.
-     *
-     * @param perSecond the maximum number of steps per second
-     * @param id null to choose one
-     */
+    /** @param id null to choose one */
     public synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
         if (perSecond < 1) {
             throw AdminException.invalid("rate: " + perSecond + " (expected: 1 or more a second)");

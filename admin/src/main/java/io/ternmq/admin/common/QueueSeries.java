@@ -17,8 +17,6 @@ public final class QueueSeries {
     private QueueSeries() {}
 
     /**
-     * A group's lag on a topic.
-     *
      * @param ready messages that wait for delivery
      * @param inFlight messages that were delivered but not acknowledged
      * @param waitingMs the age of the oldest of them all

@@ -60,9 +60,6 @@ final class AssignedQueues {
     }
 
     /**
-     * Recomputes the assignment.
-     *
-     * @param clientId this member's client id
      * @param membership this member's registration in the group, which supplies the ids of all members
      * @return the queues that are no longer assigned to this member
      */

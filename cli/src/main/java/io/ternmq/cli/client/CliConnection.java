@@ -65,8 +65,6 @@ public final class CliConnection implements AutoCloseable {
     private final RemotingAdmin admin;
 
     /**
-     * Connection options.
-     *
      * @param nameServers closed with the connection
      * @param timeout the connect and request timeout
      * @param credentials empty if the server has no users
@@ -133,7 +131,6 @@ public final class CliConnection implements AutoCloseable {
         return new Call(code, what, options.timeoutMs());
     }
 
-    /** Returns the server's admin interface, whose calls go to any node. */
     public ServerAdmin serverAdmin(Duration timeout) {
         return admin.serverAdmin(timeout);
     }
@@ -168,7 +165,6 @@ public final class CliConnection implements AutoCloseable {
                 .expect(connections.to(address), response -> decoder.apply(response.body())));
     }
 
-    /** Returns the connections to the brokers that host a topic. */
     List<ServerConnection> brokersOf(String topic) {
         return await(routeCache.route(topic)).brokers().values().stream()
                 .distinct()

@@ -25,12 +25,7 @@ public final class CredentialsFile {
 
     private CredentialsFile() {}
 
-    /**
-     * Reads a credentials file.
-     *
-     * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if the user or secret is missing or invalid
-     */
+    /** @throws IOException if it cannot be read */
     public static Credentials read(Path file) throws IOException {
         var lines = new Properties();
         lines.load(new StringReader(TextFile.read(file)));

@@ -37,7 +37,6 @@ public record MessageDetails(
         return of(message, message.topic());
     }
 
-    /** Returns a copy of the message with another topic name, for display. */
     public static MessageDetails of(MessageView message, String topic) {
         return new MessageDetails(
                 topic,
@@ -51,12 +50,10 @@ public record MessageDetails(
                 message.body());
     }
 
-    /** Decodes the messages in a response body. */
     static List<MessageDetails> read(String topic, ByteBuf body) {
         return RecordReader.each(topic, body, MessageDetails::copy);
     }
 
-    /** Copies a validated record. */
     private static MessageDetails copy(MessageRecord record) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
@@ -86,7 +83,6 @@ public record MessageDetails(
         return properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId);
     }
 
-    /** Returns the tag, or an empty string. */
     public String tag() {
         return tagged().orElse("");
     }

@@ -32,7 +32,6 @@ public final class MessageSearch {
                 .toList();
     }
 
-    /** Finds a message by its producer-assigned id or its offset id. */
     public Optional<MessageDetails> byId(String topic, String id) {
         Optional<MessageDetails> found = query(topic, id, 1, true).stream()
                 .filter(message -> message.id().equals(id))
@@ -40,7 +39,6 @@ public final class MessageSearch {
         return found.isPresent() ? found : byOffsetId(topic, id);
     }
 
-    /** Finds a message on one broker by its producer-assigned id. */
     CompletableFuture<Optional<MessageDetails>> byUniqueKey(Partition queue, String id) {
         ServerConnection broker = connection.routes().connection(queue.broker());
         return queryBroker(broker, queue.topic(), id, 1, true)
@@ -75,7 +73,6 @@ public final class MessageSearch {
                 });
     }
 
-    /** Finds a message by the log position in its offset id. */
     private Optional<MessageDetails> byOffsetId(String topic, String id) {
         OffsetMessageId offsetId;
         try {

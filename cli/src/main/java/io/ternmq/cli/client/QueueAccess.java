@@ -47,7 +47,6 @@ public interface QueueAccess extends AutoCloseable {
         @Nullable
         MessageDetails next(Duration timeout);
 
-        /** Acknowledges the last message returned. */
         void acknowledge();
 
         /** Makes a blocked {@link #next} return soon. Thread-safe. */
@@ -70,11 +69,6 @@ public interface QueueAccess extends AutoCloseable {
     /** Returns a topic's readable queues; empty if it does not exist. */
     List<Partition> find(String topic);
 
-    /**
-     * Returns a topic's readable queues.
-     *
-     * @throws InvalidRequestException if there is no such topic
-     */
     default List<Partition> get(String topic) {
         List<Partition> queues = find(topic);
         if (queues.isEmpty()) {

@@ -70,7 +70,6 @@ final class QueueProgress {
         }
     }
 
-    /** Records that a buffered message was delivered. */
     void onDelivered() {
         readyCount--;
     }

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.zip.CRC32C;
 
-/** Converts the messages of a source to those for a target. */
 final class CopiedMessages {
     private CopiedMessages() {}
 

@@ -37,17 +37,11 @@ public interface CopySource {
     List<ScheduleAdmin.Schedule> schedules();
 
     /**
-     * A consumer group.
-     *
      * @param topics the topics in which the group has committed offsets
      * @param isBusy whether it has members or unacknowledged messages
      */
     record SourceGroup(String name, GroupAdmin.Change settings, Set<String> topics, boolean isBusy) {}
 
-    /**
-     * A delayed message that is not due yet.
-     *
-     * @param topic its destination; for a retry, the message's partition has the original topic
-     */
+    /** @param topic its destination; for a retry, the message's partition has the original topic */
     record Delayed(String topic, long dueMs, StoredMessage message) {}
 }

@@ -2,7 +2,6 @@ package io.ternmq.cli.copy;
 
 import io.ternmq.jdbc.topic.JdbcNames;
 
-/** The names of the topics that belong to a group. */
 final class GroupTopics {
     static final String RETRIES = JdbcNames.RETRY_PREFIX;
     static final String DEAD_LETTERS = JdbcNames.DEAD_LETTER_PREFIX;

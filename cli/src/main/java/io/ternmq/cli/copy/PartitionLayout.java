@@ -60,7 +60,6 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         }
     }
 
-    /** Returns the partition for a message of a source partition. */
     Partition targetOf(Partition source, Message message) {
         int index = Collections.binarySearch(sources, source);
         return switch (kind) {

@@ -52,11 +52,7 @@ public final class QueueCopy {
      */
     private boolean isPrepared;
 
-    /**
-     * @param selected the topics to copy; empty for all
-     * @param notices receives lines for the operator
-     * @param progress called often while messages are copied
-     */
+    /** @param selected the topics to copy; empty for all */
     public QueueCopy(
             CopySource source,
             CopyEndpoint from,

@@ -28,7 +28,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Apache RocketMQ as a source, through the requests of its admin tools. */
 final class RocketMqSource implements CopySource {
     private static final String LEVEL_TOPIC = "SCHEDULE_TOPIC_XXXX";
     private static final String TIMER_TOPIC = "rmq_sys_wheel_timer";

@@ -36,7 +36,6 @@ final class TargetPartition {
         long checksums;
     }
 
-    /** Validates the origin of each message in the target. */
     interface Origins {
         /**
          * Returns the first retained offset of the source partition that a message came from; empty if it was not

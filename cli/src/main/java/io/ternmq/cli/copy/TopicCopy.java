@@ -41,7 +41,6 @@ final class TopicCopy {
     private PartitionLayout layout;
     private boolean isReadBack;
 
-    /** The state shared by all topics of a copy. */
     record Sides(CopySource source, CopyEndpoint from, CopyEndpoint to, WaitingCopies waiting) {}
 
     /** The progress in a source partition. Each run starts at the beginning, to count what earlier runs copied. */

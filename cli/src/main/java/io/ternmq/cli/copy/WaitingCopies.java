@@ -21,10 +21,8 @@ final class WaitingCopies {
 
     private final Map<String, List<Copy>> byId = new HashMap<>();
 
-    /** A message's partition and offset. */
     record Place(Partition partition, long offset) {}
 
-    /** One delayed message or retry. */
     static final class Copy {
         final String source;
         final long position;

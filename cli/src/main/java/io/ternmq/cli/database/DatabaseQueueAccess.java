@@ -38,17 +38,13 @@ import org.agrona.concurrent.NanoClock;
 /** {@link QueueAccess} for a queue in a database. Thread-safe. */
 public final class DatabaseQueueAccess implements QueueAccess {
 
-    /** The batch size for scans. */
     private static final int SCAN_COUNT = 1_000;
 
     private final DatabaseTools tools;
     private final Duration timeout;
     private final NanoClock nanoClock;
 
-    /**
-     * @param tools closed with this object
-     * @param timeout the request timeout
-     */
+    /** @param tools closed with this object */
     public DatabaseQueueAccess(DatabaseTools tools, Duration timeout, NanoClock nanoClock) {
         this.tools = tools;
         this.timeout = timeout;
@@ -64,11 +60,6 @@ public final class DatabaseQueueAccess implements QueueAccess {
         return tools.admin(timeout);
     }
 
-    /**
-     * Waits for a result.
-     *
-     * @throws io.ternmq.OutcomeUnknownException on timeout
-     */
     private <T> T await(CompletableFuture<T> response) {
         return Awaiting.get(response, timeout);
     }

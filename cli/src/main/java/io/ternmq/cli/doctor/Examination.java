@@ -33,7 +33,6 @@ public final class Examination {
         this.findings = findings;
     }
 
-    /** Returns the finding for a server that does not respond. */
     public static Finding unreachable(String reason) {
         return Finding.fail(
                 "connection",

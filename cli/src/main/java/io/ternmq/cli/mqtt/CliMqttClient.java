@@ -72,8 +72,6 @@ public final class CliMqttClient implements AutoCloseable {
             String topic, int qos, boolean isRetained, Map<String, String> properties, byte[] body, int packetId) {}
 
     /**
-     * Connects and logs in.
-     *
      * @param address {@code mqtt://HOST:PORT}, or a WebSocket's URL
      * @param clientId empty to let the server assign one
      */
@@ -248,7 +246,6 @@ public final class CliMqttClient implements AutoCloseable {
         }
     }
 
-    /** @param wantsRetained whether the retained messages come first */
     public void subscribe(String filter, int qos, boolean wantsRetained) {
         send(new MqttBytes()
                 .number(nextPacketId())

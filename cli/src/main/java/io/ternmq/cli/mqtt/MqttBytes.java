@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Builds and reads the fields of MQTT 5 packets. */
 final class MqttBytes {
     static final int USER_PROPERTY = 0x26;
 

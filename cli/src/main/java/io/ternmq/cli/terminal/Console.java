@@ -8,7 +8,6 @@ import java.io.PrintWriter;
  * A command's standard streams; tests supply their own.
  *
  * @param out the stream for results, in UTF-8 except to a Windows console; the code that writes to it must flush it
- * @param err the stream for errors and progress
  * @param terminal whether {@code err} is a terminal
  * @param interactiveInput whether {@code in} is a terminal
  * @param reader the process that reads {@code out}
@@ -26,7 +25,6 @@ public record Console(
     /** Set by the launcher script to tell whether standard input is a terminal. */
     private static final String TYPED_PROPERTY = "tern.typed";
 
-    /** Returns the process's standard streams. */
     public static Console system() {
         // System.out swallows write errors. A PrintWriter's checkError reports them only if the PrintWriter wraps
         // System.out directly.

@@ -5,7 +5,7 @@ public final class ExitStatus {
     public static final int OK = 0;
     /** The command was valid but failed. */
     public static final int FAILED = 1;
-    /** A usage error: an unknown command or option, or an invalid value. */
+
     public static final int USAGE = 2;
 
     private ExitStatus() {}

@@ -33,7 +33,6 @@ public final class Listing {
         titles.remove(field);
     }
 
-    /** Adds a row, with its cells in column order. */
     public void row(Object... cells) {
         Map<String, Object> row = new LinkedHashMap<>();
         titles.keySet().forEach(field -> row.put(field, cells[fields.indexOf(field)]));

@@ -34,7 +34,6 @@ public final class PipeReader implements OutputReader {
         this.poll = poll;
     }
 
-    /** Returns the reader of this process's standard output. */
     public static OutputReader ofStandardOutput() {
         Method poll = poll();
         return poll != null && isPipe()

@@ -5,12 +5,10 @@ public final class Ranges {
 
     private Ranges() {}
 
-    /** @throws UsageException if the value is out of range */
     public static int check(String option, int value, int min, int max) {
         return (int) check(option, (long) value, min, max);
     }
 
-    /** @throws UsageException if the value is out of range */
     public static long check(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw new UsageException(option + ": '" + value + "' (expected: a number, " + min + ".." + max + ")");

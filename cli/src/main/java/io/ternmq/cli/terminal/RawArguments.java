@@ -35,12 +35,7 @@ public final class RawArguments {
 
     private RawArguments() {}
 
-    /**
-     * Rereads the arguments from the OS.
-     *
-     * @param decoded the arguments as the JVM decoded them
-     * @throws UsageException if an argument that must be text cannot be decoded
-     */
+    /** @throws UsageException if an argument that must be text cannot be decoded */
     public static List<String> read(String[] decoded) {
         String windowsLine = WindowsConsole.IS_WINDOWS ? System.getenv(WindowsCommandLine.VARIABLE) : null;
         if (windowsLine != null) {

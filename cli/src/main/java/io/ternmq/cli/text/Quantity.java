@@ -32,11 +32,7 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
     /** Values are never formatted in TiB, which is rarely used. */
     private static final long SHOWN_FACTOR_MAX = 1L << 30;
 
-    /**
-     * @param factor how many of the smallest unit make up this unit
-     * @param name the canonical name
-     * @param aliases accepted aliases
-     */
+    /** @param factor how many of the smallest unit make up this unit */
     public record Unit(long factor, String name, List<String> aliases) {
 
         Unit(long factor, String name, String... others) {
@@ -56,7 +52,6 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         return new Quantity("a duration", minMs, maxMs, "", TIME);
     }
 
-    /** Returns a copy that also accepts 0. */
     public Quantity orZeroFor(String meaning) {
         return new Quantity(what, min, max, meaning, units);
     }

@@ -18,8 +18,6 @@ public final class TextFile {
     private TextFile() {}
 
     /**
-     * Reads a text file.
-     *
      * @throws IOException if the file cannot be read; the message is meant for the user and states the cause, without
      *     the file's name or content
      */
@@ -33,11 +31,7 @@ public final class TextFile {
         }
     }
 
-    /**
-     * Reads a stream to its end without closing it.
-     *
-     * @throws IOException as {@link #read(Path)} does
-     */
+    /** Reads a stream to its end without closing it. */
     public static String read(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {

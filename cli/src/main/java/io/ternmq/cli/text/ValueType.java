@@ -2,11 +2,7 @@ package io.ternmq.cli.text;
 
 import java.util.Optional;
 
-/**
- * Parses and describes the values of a setting.
- *
- * @param <T> the type of the parsed value
- */
+/** Parses and describes the values of a setting. */
 public interface ValueType<T> {
 
     /** Parses a trimmed value. Returns empty if it does not meet the {@linkplain #expectation() expectation}. */

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
  * @param reason may be empty
  */
 public record AlertSilence(String id, String rule, String subject, long untilMs, String reason) {
-    /** The maximum duration in milliseconds. */
     public static final long TIME_MS_MAX = TimeUnit.DAYS.toMillis(90);
 
     private static final int TEXT_CHARS_MAX = 300;

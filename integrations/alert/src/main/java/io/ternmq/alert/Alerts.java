@@ -378,7 +378,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         return true;
     }
 
-    /** Must be restricted to administrators, because the server sends requests to the channel's address. */
+    /** The server sends requests to the channel's address, so the caller must be at least an operator. */
     @Override
     public ChannelStatus putChannel(String name, ChannelChange change) {
         Channel channel = ChannelChanges.apply(change, name, find(name));

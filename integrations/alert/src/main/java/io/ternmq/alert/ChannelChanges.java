@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a change to a notification channel. */
 final class ChannelChanges {
     private static final int MAIL_PORT = 587;
 

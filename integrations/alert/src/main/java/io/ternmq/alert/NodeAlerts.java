@@ -15,7 +15,6 @@ public final class NodeAlerts {
 
     private NodeAlerts() {}
 
-    /** Makes the alert operations available on the node. */
     public static void provide(Node node) {
         node.provide(
                 ShardAlerts.class,

@@ -123,7 +123,6 @@ final class ConsulRegistry implements Registry {
                 : Optional.of(response.requireSuccess().body());
     }
 
-    /** Sends a blocking query. */
     private Response awaitChange(String target, Duration waitMax) throws IOException, InterruptedException {
         long known = index;
         index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index

@@ -22,7 +22,6 @@ final class LimitedBody implements BodySubscriber<String> {
     private Flow.@Nullable Subscription subscription;
     private int lines;
 
-    /** @param linesMax stop after this many lines */
     LimitedBody(int linesMax) {
         this.linesMax = linesMax;
     }

@@ -12,8 +12,6 @@ interface Registry extends AutoCloseable {
     void register(ServiceInstance instance) throws IOException, InterruptedException;
 
     /**
-     * Renews the time to live.
-     *
      * @param instance as last registered
      * @return false if the registry no longer knows the server
      */
@@ -21,11 +19,7 @@ interface Registry extends AutoCloseable {
 
     void remove(ServiceInstance instance) throws IOException, InterruptedException;
 
-    /**
-     * Returns the ready servers in any order. The first call returns immediately; later calls wait for a change.
-     *
-     * @param waitMax the maximum wait for a change
-     */
+    /** Returns the ready servers in any order. The first call returns immediately; later calls wait for a change. */
     List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException;
 
     /**

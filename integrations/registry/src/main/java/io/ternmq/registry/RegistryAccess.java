@@ -18,10 +18,8 @@ public final class RegistryAccess {
      */
     public static final String TLS_AUTHORITIES = PREFIX + "tls-authorities";
 
-    /** The setting that names the client certificate file. */
     public static final String TLS_CERTIFICATE = PREFIX + "tls-certificate";
 
-    /** The setting that names the client's private key file. */
     public static final String TLS_KEY = PREFIX + "tls-key";
 
     private static final List<String> NAMES = List.of(CREDENTIALS, TLS_AUTHORITIES, TLS_CERTIFICATE, TLS_KEY);
@@ -57,7 +55,6 @@ public final class RegistryAccess {
         return credentials;
     }
 
-    /** Returns what precedes the first colon of the credentials. */
     String user() {
         return credentials.split(":", 2)[0];
     }

@@ -43,7 +43,6 @@ final class RegistryHttp {
             return status / 100 == 2;
         }
 
-        /** Returns this response, or throws {@link RegistryRejectedException} if it has an error status. */
         Response requireSuccess() throws RegistryRejectedException {
             if (!isSuccess()) {
                 throw new RegistryRejectedException(status, body);
@@ -53,12 +52,9 @@ final class RegistryHttp {
     }
 
     /**
-     * An HTTP request.
-     *
      * @param target the path and query
      * @param body empty for none
      * @param timeout for the whole response
-     * @param linesMax stop reading the response after this many lines
      */
     record Request(
             String method, String target, Map<String, String> headers, String body, Duration timeout, int linesMax) {
@@ -146,7 +142,6 @@ final class RegistryHttp {
                         : " closed the connection");
     }
 
-    /** No complete response arrived in time. */
     static final class ResponseTimeoutException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The supported registries, with their default ports. */
 enum RegistryKind {
     CONSUL(8_500),
     ETCD(2_379),

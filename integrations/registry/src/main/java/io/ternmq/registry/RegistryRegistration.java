@@ -18,7 +18,6 @@ public final class RegistryRegistration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryRegistration.class);
     static final int RENEWALS_PER_TTL = 3;
     private static final long POLL_MS = 1_000;
-    /** The timeout for deregistration. */
     private static final long DEREGISTER_MS_MAX = 3_000;
 
     private final ServiceAddress address;

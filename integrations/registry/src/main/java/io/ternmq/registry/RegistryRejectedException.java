@@ -2,7 +2,6 @@ package io.ternmq.registry;
 
 import java.io.IOException;
 
-/** The registry responded with an error. */
 final class RegistryRejectedException extends IOException {
 
     private static final long serialVersionUID = 1;

@@ -59,8 +59,6 @@ record RegistryTls(
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
     /**
-     * Reads the files.
-     *
      * @param authorities the file of trusted certificates, or {@link #JAVA}; empty for plain text
      * @param certificate the client certificate file; may be empty
      * @param key its private key file, in unencrypted PKCS#8

@@ -46,8 +46,6 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
     /**
      * Parses {@code consul://HOST:PORT[,HOST:PORT…][/SERVICE]}. Ports are optional. In ZooKeeper the service may be a
      * path, and Nacos takes {@code ?namespace=ID&group=NAME}.
-     *
-     * @throws IllegalArgumentException if the text is malformed
      */
     public static ServiceAddress parse(String text) {
         return parse(text, false);
@@ -111,7 +109,6 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
                 .replaceFirst("(?s)([?&](?!" + NAMESPACE + "=|" + GROUP + "=)\\w+=).*", "$1...");
     }
 
-    /** Returns a short description of the address format. */
     public static String expectation() {
         return Stream.of(RegistryKind.values())
                         .map(kind -> kind.scheme() + "://HOST:" + kind.port() + "/NAME")

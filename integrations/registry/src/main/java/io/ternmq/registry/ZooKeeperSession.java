@@ -86,7 +86,6 @@ final class ZooKeeperSession implements AutoCloseable {
         onEvent.run();
     }
 
-    /** Returns whether the session has ended, as when it has expired. */
     boolean isOver() {
         return !client.getState().isAlive();
     }

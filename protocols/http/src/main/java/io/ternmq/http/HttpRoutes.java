@@ -38,7 +38,6 @@ import java.util.stream.IntStream;
 
 /** Routes requests to operations: checks access, reads the whole body, and adds the common response headers. */
 final class HttpRoutes {
-    /** Maximum body size of a client request. */
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
     /**
@@ -76,10 +75,7 @@ final class HttpRoutes {
     private final Semaphore waitingForMemory = new Semaphore(BodyReader.WAITING_MAX);
 
     /**
-     * Determines the caller and origin of a request.
-     *
      * @param guard rejects cross-site requests
-     * @param authenticator authenticates clients
      * @param proxies finds the client behind a reverse proxy
      */
     record Access(CrossSiteFilter guard, HttpAuthenticator authenticator, TrustedProxies proxies) {}

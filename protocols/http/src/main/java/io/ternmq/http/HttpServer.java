@@ -158,11 +158,7 @@ public final class HttpServer implements AutoCloseable {
         };
     }
 
-    /**
-     * Starts the server.
-     *
-     * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
-     */
+    /** @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local */
     public static HttpServer start(HttpSettings settings, HttpBackend backend, HttpGate gate) {
         return start(settings, backend, gate, null);
     }

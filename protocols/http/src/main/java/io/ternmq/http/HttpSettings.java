@@ -13,17 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of the HTTP server.
  *
- * @param host the address to listen on
  * @param isProxied whether a local proxy makes the server reachable from other machines even on a loopback address
  * @param ports the ports to listen on; 0 picks a free one
  * @param portFallback whether to fall back to a free port if a port is in use; true when the port was not set explicitly
  * @param hostNames the accepted Host names, in addition to localhost and IP addresses
- * @param proxies the proxies whose forwarding headers are trusted
  * @param tls the server's TLS identity, and whether remote clients must use TLS
- * @param dataDirectory the data directory
  * @param token replaces the token file in the data directory, and is required of local clients too
- * @param identity the server information that the API reports
- * @param settings supplies the effective server settings
  */
 public record HttpSettings(
         String host,

@@ -24,7 +24,6 @@ public final class ServerTls {
 
     /**
      * @param files empty to use a self-signed certificate generated for this run
-     * @param isRequired whether plain-text clients are rejected
      * @throws IllegalArgumentException if the files are unusable
      */
     public ServerTls(Optional<TlsFiles> files, boolean isRequired) {
@@ -33,7 +32,6 @@ public final class ServerTls {
         files.ifPresent(configured -> identity = configured.read());
     }
 
-    /** Returns whether plain-text clients are rejected. */
     public boolean isRequired() {
         return isRequired;
     }

@@ -18,10 +18,7 @@ public final class TlsInitializer {
     private final Executor executor;
     private volatile boolean isReady;
 
-    /**
-     * @param initializer initializes TLS; must be idempotent
-     * @param executor runs the initialization
-     */
+    /** @param initializer initializes TLS; must be idempotent */
     public TlsInitializer(Runnable initializer, Executor executor) {
         this.initializer = initializer;
         this.executor = executor;

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The arguments and output that the backup commands share. */
 final class BackupText {
     static final String FIELDS = "id, destination, time, earliest, shards, bytes, copiedBytes, corrupt, needsKey";
     static final String STORE = "a directory on this machine, or s3+https://HOST/BUCKET/PREFIX";
@@ -23,7 +22,6 @@ final class BackupText {
 
     private BackupText() {}
 
-    /** @throws UsageException if the destination is invalid */
     static BackupStore store(String destination, CommandContext context) {
         try {
             return BackupStore.of(destination, context.clock());

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints one line for each item of a log dump. */
 final class LogDumpPrinter implements LogDump.Visitor {
 
     private final PrintWriter out;
@@ -123,7 +122,6 @@ final class LogDumpPrinter implements LogDump.Visitor {
         return --linesLeft > 0 && !out.checkError();
     }
 
-    /** Formats the type, followed by the other fields as name=value. */
     private static String text(Map<String, Object> fields) {
         return fields.get("type") + "  "
                 + fields.entrySet().stream()

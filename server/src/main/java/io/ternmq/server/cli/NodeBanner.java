@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The startup banner of a node that has joined its cluster. */
 final class NodeBanner {
     private static final int GRPC = 3;
     private static final int HTTP = 4;

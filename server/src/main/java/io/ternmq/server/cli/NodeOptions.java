@@ -41,7 +41,6 @@ final class NodeOptions {
         return connect(address());
     }
 
-    /** Connects to the cluster through the given node. */
     ShardsControl connect(NodeAddress other) throws IOException {
         return ShardsControl.connect(other, identity());
     }

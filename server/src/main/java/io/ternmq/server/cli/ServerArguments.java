@@ -15,7 +15,6 @@ import java.util.Set;
  * start.
  *
  * @param help whether only help was requested
- * @param json whether to print the startup banner as JSON
  */
 record ServerArguments(boolean help, boolean json, ServerConfig settings) {
 

@@ -93,7 +93,6 @@ enum ServerFlag {
         return setting.equals(ServerSetting.GRPC_PORT) ? Integer.toString(Integer.parseInt(value) - 1) : value;
     }
 
-    /** @throws UsageException when there is no such flag */
     static ServerFlag find(String flag) {
         return Arrays.stream(values())
                 .filter(known -> known.flag.equals(flag))

@@ -5,7 +5,6 @@ import io.ternmq.server.Setting;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The output of {@code tern server --help}: flags, all settings and examples. */
 final class ServerHelp {
 
     private static final int WIDTH = 100;

@@ -68,7 +68,6 @@ public enum MessageType {
                 .orElse(null);
     }
 
-    /** Returns the type of a message with the given properties. */
     public static MessageType of(Map<String, String> properties) {
         if ("true".equals(properties.get(PropertyNames.TRANSACTION_PREPARED))) {
             return TRANSACTION;

@@ -19,7 +19,6 @@ public final class Priority {
 
     private Priority() {}
 
-    /** Returns whether a topic's queues represent priorities. */
     public static boolean isDeclared(Map<String, String> topicAttributes) {
         String declared = topicAttributes.get(MessageType.ATTRIBUTE);
         return declared != null && MessageType.parse(declared) == MessageType.PRIORITY;

@@ -58,7 +58,6 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
         return parsed == INVALID ? UNLIMITED : parsed;
     }
 
-    /** Returns whether the name is that of a retention attribute. */
     public static boolean isAttribute(String name) {
         return name.equals(TIME) || name.equals(SIZE);
     }
@@ -90,12 +89,10 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
                 : null;
     }
 
-    /** Returns whether the topic declares a limit of its own. */
     public boolean isDeclared() {
         return !equals(NONE);
     }
 
-    /** Returns the retention time, given that of the server or database. */
     public long timeMsOr(long defaultMs) {
         return timeMs == DEFAULT ? defaultMs : timeMs;
     }

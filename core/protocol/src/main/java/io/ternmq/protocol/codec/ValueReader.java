@@ -24,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one value in the format of {@link RecordCodec}. */
 final class ValueReader {
 
     private final byte[] input;

@@ -20,7 +20,6 @@ import java.util.OptionalLong;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one value in the format of {@link RecordCodec}. */
 final class ValueWriter {
     private static final int LARGE_BYTES = 16 * 1024;
 

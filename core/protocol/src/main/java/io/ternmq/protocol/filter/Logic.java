@@ -2,7 +2,6 @@ package io.ternmq.protocol.filter;
 
 import io.ternmq.protocol.filter.Operand.Condition;
 
-/** Logical operators. They evaluate left to right and short-circuit. */
 final class Logic {
     private Logic() {}
 
@@ -63,7 +62,6 @@ final class Logic {
         }
     }
 
-    /** True if the message lacks the property. */
     record Missing(Operand.Property property) implements Condition {
         @Override
         public Truth evaluate(PropertyValues values) {

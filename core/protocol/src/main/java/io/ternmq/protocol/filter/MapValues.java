@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Property values taken from an already decoded map. */
 final class MapValues extends PropertyValues {
     private byte[] bytes = {};
 

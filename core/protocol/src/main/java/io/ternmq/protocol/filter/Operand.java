@@ -1,6 +1,5 @@
 package io.ternmq.protocol.filter;
 
-/** An operand of an operator. */
 sealed interface Operand {
     /** Describes the operand for error messages. */
     String description();
@@ -44,7 +43,6 @@ sealed interface Operand {
 
     /** A predicate on a message. Immutable, so any thread may evaluate it with its own values. */
     non-sealed interface Condition extends Operand {
-        /** Evaluates the condition on a message's property values. */
         Truth evaluate(PropertyValues values);
 
         @Override

@@ -288,11 +288,7 @@ final class Parser {
         return condition;
     }
 
-    /**
-     * Converts an operand to a condition.
-     *
-     * @param first the operand's first token, for error messages
-     */
+    /** @param first the operand's first token, for error messages */
     private static Condition condition(Operand operand, Token first) {
         if (operand instanceof Condition condition) {
             return condition;

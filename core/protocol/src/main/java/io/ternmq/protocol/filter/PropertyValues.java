@@ -17,11 +17,7 @@ abstract class PropertyValues {
     private final int[] lengths;
     private long integerValue;
 
-    /**
-     * Creates the holder.
-     *
-     * @param names distinct ASCII property names, by slot
-     */
+    /** @param names distinct ASCII property names, by slot */
     PropertyValues(List<String> names) {
         this.names = names.toArray(String[]::new);
         this.begins = new int[this.names.length];
@@ -129,7 +125,6 @@ abstract class PropertyValues {
         return valid && (sign == '-' || negative != Long.MIN_VALUE);
     }
 
-    /** Returns the last value parsed by {@link #parseInteger}. */
     long integerValue() {
         return integerValue;
     }

@@ -21,7 +21,6 @@ public final class RecordMatcher implements RecordFilter {
         return matchesProperties(buffer, record.propertiesIndex(), record.propertiesLength());
     }
 
-    /** Returns whether the encoded properties in the given range match the expression. */
     boolean matchesProperties(DirectBuffer buffer, int index, int length) {
         values.load(buffer, index, length);
         return condition.evaluate(values) == Truth.TRUE;

@@ -6,7 +6,6 @@ import java.util.Map;
 
 /** A compiled SQL92 expression. Immutable; each thread creates its own {@link RecordMatcher}. */
 public final class SqlFilter {
-    /** Maximum length of an expression, in characters. */
     public static final int LENGTH_MAX = 4_096;
 
     private final Condition condition;
@@ -17,11 +16,6 @@ public final class SqlFilter {
         this.names = List.copyOf(names);
     }
 
-    /**
-     * Compiles an expression.
-     *
-     * @throws BadFilterException if it is invalid
-     */
     public static SqlFilter compile(String expression) {
         if (expression.length() > LENGTH_MAX) {
             throw new BadFilterException(expression.length() + " characters", "at most " + LENGTH_MAX);

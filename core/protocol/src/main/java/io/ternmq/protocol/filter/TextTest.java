@@ -3,7 +3,6 @@ package io.ternmq.protocol.filter;
 import io.ternmq.protocol.filter.Operand.Condition;
 import java.util.Set;
 
-/** String predicates on a property, other than equality. */
 final class TextTest {
     private TextTest() {}
 

@@ -3,8 +3,6 @@ package io.ternmq.protocol.filter;
 import java.util.Locale;
 
 /**
- * A token of an expression.
- *
  * @param text the word or symbol as written; for a string literal, its content
  * @param at the 1-based position of its first character
  */
@@ -27,7 +25,6 @@ record Token(Kind kind, String text, int at) {
         return kind == Kind.SYMBOL && text.equals(symbol);
     }
 
-    /** Describes the token and its position for error messages. */
     String description() {
         String what = kind == Kind.END ? "the end" : kind == Kind.TEXT ? "the text '" + text + "'" : "'" + text + "'";
         return what + " at " + at;

@@ -1,6 +1,5 @@
 package io.ternmq.protocol.filter;
 
-/** The result of evaluating a condition on a message. */
 enum Truth {
     TRUE,
     FALSE,

@@ -43,7 +43,6 @@ public final class BatchBody {
      * Advances to the next message and validates its lengths.
      *
      * @return false if there are no more messages
-     * @throws MalformedMessageException if the message is malformed
      */
     public boolean next() {
         if (next == end) {
@@ -72,7 +71,6 @@ public final class BatchBody {
         return true;
     }
 
-    /** Returns the application-defined flag. */
     public int flag() {
         return buffer.getInt(current + FLAG, BIG_ENDIAN);
     }

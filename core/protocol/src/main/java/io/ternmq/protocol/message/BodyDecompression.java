@@ -30,8 +30,6 @@ public final class BodyDecompression {
     public interface Library {
 
         /**
-         * Opens a decompressing stream.
-         *
          * @param type {@link SysFlag#COMPRESSION_LZ4} or {@link SysFlag#COMPRESSION_ZSTD}
          * @throws IOException if the body is corrupt or the type is unsupported
          */

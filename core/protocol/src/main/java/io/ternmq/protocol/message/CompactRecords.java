@@ -50,8 +50,6 @@ public final class CompactRecords {
     private Expected properties = Expected.NONE;
 
     /**
-     * Writes a valid record.
-     *
      * @param dst must have {@code length} bytes available at {@code at}
      * @return the number of bytes written
      */

@@ -28,11 +28,8 @@ public final class HostAddress {
     }
 
     /**
-     * Creates an address.
-     *
      * @param address 4 or 16 bytes in network order; copied
      * @param port any int, since clients send arbitrary values
-     * @throws IllegalArgumentException if the address has another length
      */
     public static HostAddress of(byte[] address, int port) {
         if (address.length != IPV4_BYTES && address.length != IPV6_BYTES) {
@@ -41,11 +38,6 @@ public final class HostAddress {
         return new HostAddress(address.clone(), port);
     }
 
-    /**
-     * Converts a socket address.
-     *
-     * @throws IllegalArgumentException if it is unresolved
-     */
     public static HostAddress of(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
         if (ip == null) {

@@ -31,11 +31,7 @@ public final class KeyHash {
         return update(BASIS, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    /**
-     * Like {@link #of(String, String)}, for a key in a buffer.
-     *
-     * @param topicSeed the result of {@link #topicSeed}
-     */
+    /** Like {@link #of(String, String)}, for a key in a buffer. */
     public static long of(long topicSeed, DirectBuffer buffer, int index, int length) {
         long hash = mix(update(topicSeed, buffer, index, length));
         return hash == 0 ? 1 : hash;

@@ -30,7 +30,6 @@ public final class MessageFields {
     private long preparedTransactionOffset;
     private boolean region;
 
-    /** Resets all fields and drops the buffer references. */
     public MessageFields clear() {
         topicBytes.wrap(0, 0);
         propertiesBytes.wrap(0, 0);
@@ -60,7 +59,6 @@ public final class MessageFields {
         return this;
     }
 
-    /** Sets the application-defined flag. */
     public MessageFields flag(int flag) {
         this.flag = flag;
         return this;
@@ -78,7 +76,6 @@ public final class MessageFields {
         return this;
     }
 
-    /** Sets the producer's address. */
     public MessageFields bornHost(HostAddress bornHost) {
         this.bornHost = bornHost;
         return this;
@@ -90,7 +87,6 @@ public final class MessageFields {
         return this;
     }
 
-    /** Sets the number of times the message was sent back for retry. */
     public MessageFields reconsumeTimes(int reconsumeTimes) {
         this.reconsumeTimes = reconsumeTimes;
         return this;
@@ -190,7 +186,6 @@ public final class MessageFields {
         return flag;
     }
 
-    /** Returns the system flags with the IPv6 bits derived from the hosts. */
     int effectiveSysFlag() {
         int withoutHosts = sysFlag & ~(SysFlag.BORN_HOST_IPV6 | SysFlag.STORE_HOST_IPV6);
         return withoutHosts

@@ -104,7 +104,6 @@ public final class MessageRecord {
         return intAt(MessageRecordLayout.QUEUE_ID);
     }
 
-    /** Returns the application-defined flag. */
     public int flag() {
         return intAt(MessageRecordLayout.FLAG);
     }
@@ -118,7 +117,6 @@ public final class MessageRecord {
         return longAt(MessageRecordLayout.PHYSICAL_OFFSET);
     }
 
-    /** Returns the {@link SysFlag} bits. */
     public int sysFlag() {
         return intAt(MessageRecordLayout.SYS_FLAG);
     }
@@ -128,7 +126,6 @@ public final class MessageRecord {
         return longAt(MessageRecordLayout.BORN_TIMESTAMP);
     }
 
-    /** Returns the producer's address. */
     public HostAddress bornHost() {
         return HostAddress.read(
                 buffer, index + MessageRecordLayout.BORN_HOST, MessageRecordLayout.bornHostBytes(sysFlag()));
@@ -152,7 +149,6 @@ public final class MessageRecord {
         return host;
     }
 
-    /** Returns the number of times the message was sent back for retry. */
     public int reconsumeTimes() {
         return intAt(MessageRecordLayout.reconsumeTimes(sysFlag()));
     }
@@ -202,7 +198,6 @@ public final class MessageRecord {
         return MessageProperties.find(buffer, propertiesIndex(), propertiesLength(), name);
     }
 
-    /** Calls {@code consumer} for each property, in stored order. */
     public void forEachProperty(BiConsumer<String, String> consumer) {
         scanner.wrap(buffer, propertiesIndex(), propertiesLength());
         while (scanner.next()) {

@@ -14,8 +14,6 @@ public final class MessageRecordEncoder {
     private final BodyChecksum checksum = new BodyChecksum();
 
     /**
-     * Returns the number of bytes that {@link #encode} will write.
-     *
      * @throws MalformedMessageException if the topic, body or properties exceed a limit of {@link MessageRecordLayout}
      */
     public int encodedLength(MessageFields fields) {
@@ -34,8 +32,6 @@ public final class MessageRecordEncoder {
     }
 
     /**
-     * Writes the record with its placeholders.
-     *
      * @param dst must have {@link #encodedLength} bytes available at {@code index}
      * @return the number of bytes written
      * @throws MalformedMessageException if the topic, body or properties exceed a limit of {@link MessageRecordLayout}

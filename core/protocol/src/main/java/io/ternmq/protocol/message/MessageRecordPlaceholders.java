@@ -9,8 +9,6 @@ public final class MessageRecordPlaceholders {
     private MessageRecordPlaceholders() {}
 
     /**
-     * Fills the placeholders of the record at {@code index}.
-     *
      * @param position the record's position in the shard's log
      * @param storeTimeMs epoch milliseconds
      */

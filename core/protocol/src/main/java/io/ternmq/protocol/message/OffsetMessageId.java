@@ -12,18 +12,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   hex of:  address (4 or 16 bytes) · port (4) · position (8)       so 32 or 56 characters, upper case
  * </pre>
  *
- * @param host the broker's advertised address
  * @param position the record's position in the shard's log
  */
 public record OffsetMessageId(HostAddress host, long position) {
     public static final int TEXT_LENGTH_IPV4 = 2 * (MessageRecordLayout.HOST_BYTES_IPV4 + Long.BYTES);
     public static final int TEXT_LENGTH_IPV6 = 2 * (MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES);
 
-    /**
-     * Parses an id, ignoring case.
-     *
-     * @throws MalformedMessageException if it is malformed
-     */
+    /** Parses an id, ignoring case. */
     public static OffsetMessageId decode(String text) {
         if ((text.length() != TEXT_LENGTH_IPV4 && text.length() != TEXT_LENGTH_IPV6)
                 || !text.chars().allMatch(HexFormat::isHexDigit)) {

@@ -17,8 +17,6 @@ public final class PropertiesWriter {
     }
 
     /**
-     * Adds a property.
-     *
      * @return the buffer index of its value
      * @throws MalformedMessageException under the same conditions as {@link MessageProperties#format}
      */

@@ -59,13 +59,11 @@ public final class PropertyNames {
     /** The message's lite topic, a feature that only RocketMQ supports. */
     public static final String LITE_TOPIC = "__LITE_TOPIC";
 
-    /** Correlates a request with its reply. */
     public static final String CORRELATION_ID = "CORRELATION_ID";
 
     /** The requester's timeout, in milliseconds. */
     public static final String TTL = "TTL";
 
-    /** The time at which a reply arrived. */
     public static final String REPLY_ARRIVED = "ARRIVE_TIME";
 
     /** The producer's self-reported host name, shown to gRPC consumers. */
@@ -86,7 +84,6 @@ public final class PropertyNames {
     /** In a database: the number of redeliveries before the message became a dead letter. */
     public static final String DEAD_LETTER_RETRIES = "TERN_DLQ_RETRIES";
 
-    /** Separates the keys in {@link #KEYS}. */
     public static final char KEY_SEPARATOR = ' ';
 
     private PropertyNames() {}

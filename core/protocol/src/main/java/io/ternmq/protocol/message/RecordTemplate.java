@@ -39,7 +39,6 @@ public final class RecordTemplate {
     private int reconsumeTimes;
     private long preparedTransactionOffset;
 
-    /** Discards the template. */
     public void clear() {
         propertiesBytes = UNSET;
     }

@@ -3,7 +3,6 @@ package io.ternmq.protocol.message;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
-/** Decodes UTF-8 from a buffer. */
 final class Utf8 {
     private Utf8() {}
 

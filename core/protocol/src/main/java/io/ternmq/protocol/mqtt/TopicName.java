@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * {@code home.kitchen/light} is in the topic {@code home%2Ekitchen}. MQTT allows more, so spaces and the like are
  * encoded too, and so is a percent sign that would be misread. An empty first level becomes {@code %}.
  *
- * @param topic the broker topic
  * @param tag the tag; null if the name has only one level
  */
 public record TopicName(String topic, @Nullable String tag) {
@@ -28,7 +27,6 @@ public record TopicName(String topic, @Nullable String tag) {
     private static final int HEX_DIGITS = 2;
     private static final int HEX = 16;
 
-    /** Maps an MQTT topic name to a broker topic and tag. */
     public static TopicName of(String name) {
         int end = name.indexOf(SEPARATOR);
         String rest = end < 0 ? "" : name.substring(end + 1);

@@ -20,12 +20,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * The event loops of a node, shared by its protocols and shards. Only their creator closes them.
- *
- * @param serverChannels creates listening channels for this group
- * @param allocator the allocator for connection buffers
- */
+/** The event loops of a node, shared by its protocols and shards. Only their creator closes them. */
 public record EventLoops(
         EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels, ByteBufAllocator allocator)
         implements AutoCloseable {
@@ -71,7 +66,6 @@ public record EventLoops(
      * Binds a port whose connections run on these loops.
      *
      * @param accepts false leaves connections in the backlog until the returned channel is set to auto-read
-     * @param initializer builds the pipeline of each connection
      * @throws CannotListenException if the port is in use or the address is not local
      */
     public Channel listen(

@@ -17,11 +17,7 @@ public interface FrameStream {
     interface Listener {
         void onFrame(byte[] frame);
 
-        /**
-         * Called when the stream has ended.
-         *
-         * @param isUnsupported whether the remote node runs a version without frame streams
-         */
+        /** @param isUnsupported whether the remote node runs a version without frame streams */
         void onEnd(boolean isUnsupported);
     }
 }

@@ -17,6 +17,5 @@ public record AdminCallResponse(
         List<String> shards,
         List<String> missingShards,
         List<String> capabilities) {
-    /** The parts of an admin exception. */
     public record Rejection(String kind, String code, String detail) {}
 }

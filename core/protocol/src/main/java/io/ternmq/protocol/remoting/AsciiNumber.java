@@ -1,6 +1,5 @@
 package io.ternmq.protocol.remoting;
 
-/** Parses and formats longs as ASCII decimal digits. */
 final class AsciiNumber {
     /** Length of {@link Long#MIN_VALUE}, including its sign. */
     static final int LENGTH_MAX = 20;

@@ -10,11 +10,7 @@ public final class BadFieldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int SHOWN_LENGTH_MAX = 64;
 
-    /**
-     * Creates the exception.
-     *
-     * @param value the offending value, truncated in the message; null if the field is missing
-     */
+    /** @param value the offending value, truncated in the message; null if the field is missing */
     public BadFieldException(String name, @Nullable String value, String expectation) {
         super(name + ": " + shown(value) + " (expected: " + expectation + ")", null, false, false);
     }

@@ -19,11 +19,6 @@ final class BinaryHeaderReader {
 
     private BinaryHeaderReader() {}
 
-    /**
-     * Parses a header.
-     *
-     * @throws MalformedFrameException if it is malformed
-     */
     static void read(byte[] bytes, FrameHeader header) {
         if (bytes.length < FIXED_BYTES) {
             throw new MalformedFrameException("binary header", bytes.length + " bytes", "at least " + FIXED_BYTES);

@@ -2,7 +2,6 @@ package io.ternmq.protocol.remoting;
 
 import org.jspecify.annotations.Nullable;
 
-/** The mutable fields of a header being decoded. */
 final class FrameHeader {
     final HeaderFormat format;
     final HeaderFields fields;

@@ -16,12 +16,7 @@ final class JsonHeaderReader {
 
     private JsonHeaderReader() {}
 
-    /**
-     * Parses a header.
-     *
-     * @param bytes the header; modified in place and owned by the header's fields afterwards
-     * @throws MalformedFrameException if it is malformed
-     */
+    /** @param bytes the header; modified in place and owned by the header's fields afterwards */
     static void read(byte[] bytes, FrameHeader header) {
         JsonCursor json = new JsonCursor(bytes);
         json.expect('{');

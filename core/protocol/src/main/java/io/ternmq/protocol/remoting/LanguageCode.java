@@ -20,7 +20,6 @@ public final class LanguageCode {
         return code >= 0 && code < NAMES.length ? NAMES[code] : NAMES[OTHER];
     }
 
-    /** Returns the code for a name, or {@link #OTHER} if it is unknown. */
     static int code(String name) {
         for (int code = 0; code < NAMES.length; code++) {
             if (NAMES[code].equals(name)) {

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ext fields of {@link RequestCode#PULL_MESSAGE} and {@link RequestCode#LITE_PULL_MESSAGE}.
  *
- * @param queueOffset the offset to pull from
  * @param sysFlag the {@code FLAG_…} bits
  * @param commitOffset the group's offset to commit, if {@link #commits}
  * @param suspendTimeoutMs the long-poll timeout, if {@link #suspends}
@@ -31,11 +30,6 @@ public record PullRequest(
     public static final int FLAG_SUSPEND = 1 << 1;
     public static final int FLAG_SUBSCRIPTION = 1 << 2;
 
-    /**
-     * Decodes the request.
-     *
-     * @throws BadFieldException if a field is missing or invalid
-     */
     public static PullRequest read(RemotingFrame frame, NameCache names) {
         return new PullRequest(
                 name(frame, "consumerGroup", names),
@@ -52,12 +46,10 @@ public record PullRequest(
                 frame.getInt("maxMsgBytes", -1));
     }
 
-    /** Returns whether {@link #commitOffset} should be committed. */
     public boolean commits() {
         return (sysFlag & FLAG_COMMIT_OFFSET) != 0;
     }
 
-    /** Returns whether the client requests a long poll. */
     public boolean suspends() {
         return (sysFlag & FLAG_SUSPEND) != 0;
     }

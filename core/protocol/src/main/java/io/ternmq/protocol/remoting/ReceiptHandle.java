@@ -12,11 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startOffset the queue's first offset in the response
  * @param popTimeMs when the message was delivered or its lease last renewed, by the server's clock
- * @param invisibleMs the invisible time
  * @param reviveQueueId a server-defined number
  * @param mark the kind of topic: {@link #OF_TOPIC}, {@link #OF_RETRY_TOPIC} or {@link #OF_RETRY_TOPIC_V2}
- * @param broker the broker that hosts the queue
- * @param offset the message's queue offset
  */
 public record ReceiptHandle(
         long startOffset,
@@ -35,7 +32,6 @@ public record ReceiptHandle(
     /** The queue belongs to the group's retry topic, under RocketMQ's V2 naming scheme. */
     public static final char OF_RETRY_TOPIC_V2 = '2';
 
-    /** The handle format, for error messages. */
     public static final String EXPECTED = "startOffset popTime invisibleTime reviveQid mark brokerName queueId offset";
 
     private static final String SEPARATOR = " ";

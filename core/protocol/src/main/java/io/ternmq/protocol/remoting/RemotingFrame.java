@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
  * {@link BadFieldException}.
  */
 public final class RemotingFrame {
-    /** The {@link #flag} bit of a response. */
     public static final int FLAG_RESPONSE = 1;
-    /** The {@link #flag} bit of a one-way request. */
     public static final int FLAG_ONEWAY = 1 << 1;
 
     private final FrameHeader header;
@@ -35,7 +33,6 @@ public final class RemotingFrame {
         return header.format;
     }
 
-    /** Returns the {@link RequestCode} or {@link ResponseCode}. */
     public int code() {
         return header.code;
     }
@@ -45,7 +42,6 @@ public final class RemotingFrame {
         return header.language;
     }
 
-    /** Returns the peer's RocketMQ version number. */
     public int version() {
         return header.version;
     }
@@ -129,48 +125,27 @@ public final class RemotingFrame {
         return field < 0 ? null : fields.value(field);
     }
 
-    /**
-     * Returns the field's value.
-     *
-     * @throws BadFieldException if it is missing
-     */
     public String getRequired(String name) {
         return fields.value(required(name));
     }
 
-    /**
-     * Returns an int field.
-     *
-     * @throws BadFieldException if it is missing or not an int
-     */
+    /** @throws BadFieldException if it is missing or not an int */
     public int getInt(String name) {
         return intValue(name, required(name));
     }
 
-    /**
-     * Returns an optional int field.
-     *
-     * @throws BadFieldException if it is present but not an int
-     */
+    /** @throws BadFieldException if it is present but not an int */
     public int getInt(String name, int absent) {
         int field = fields.find(name);
         return field < 0 ? absent : intValue(name, field);
     }
 
-    /**
-     * Returns a long field.
-     *
-     * @throws BadFieldException if it is missing or not a long
-     */
+    /** @throws BadFieldException if it is missing or not a long */
     public long getLong(String name) {
         return longValue(name, required(name));
     }
 
-    /**
-     * Returns an optional long field.
-     *
-     * @throws BadFieldException if it is present but not a long
-     */
+    /** @throws BadFieldException if it is present but not a long */
     public long getLong(String name, long absent) {
         int field = fields.find(name);
         return field < 0 ? absent : longValue(name, field);

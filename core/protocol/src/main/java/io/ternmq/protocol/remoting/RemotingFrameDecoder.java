@@ -40,8 +40,6 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * Creates a decoder.
-     *
      * @param skippedFrameBytesMax an oversized frame up to this length has its body skipped instead of being treated
      *     as malformed
      */

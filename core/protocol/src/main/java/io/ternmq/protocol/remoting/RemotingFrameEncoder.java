@@ -23,24 +23,15 @@ public final class RemotingFrameEncoder {
     private HeaderFormat format = HeaderFormat.JSON;
     private HeaderWriter writer = json;
 
-    /**
-     * Begins a response.
-     *
-     * @param format the request's format
-     * @param opaque the request's opaque
-     * @param code a {@link ResponseCode}
-     * @param remark a human-readable reason, or null
-     */
+    /** @param remark a human-readable reason, or null */
     public RemotingFrameEncoder beginResponse(HeaderFormat format, int opaque, int code, @Nullable String remark) {
         return begin(format, opaque, code, RemotingFrame.FLAG_RESPONSE, remark);
     }
 
-    /** Begins a request with a {@link RequestCode}. */
     public RemotingFrameEncoder beginRequest(HeaderFormat format, int opaque, int code) {
         return begin(format, opaque, code, 0, null);
     }
 
-    /** Begins a one-way request with a {@link RequestCode}. */
     public RemotingFrameEncoder beginOneway(HeaderFormat format, int opaque, int code) {
         return begin(format, opaque, code, RemotingFrame.FLAG_ONEWAY, null);
     }
@@ -77,11 +68,7 @@ public final class RemotingFrameEncoder {
         return this;
     }
 
-    /**
-     * Finishes the header and appends everything except the body to {@code out}.
-     *
-     * @param bodyBytes the size of the body that will follow
-     */
+    /** Finishes the header and appends everything except the body to {@code out}. */
     public void end(ByteBuf out, int bodyBytes) {
         writer.end(header);
         int headerBytes = header.end();

@@ -63,7 +63,6 @@ public final class SendRequest {
     private int maxReconsumeTimes;
     private boolean batch;
 
-    /** Creates a reader. The name cache may be shared. */
     public SendRequest(NameCache names) {
         this.names = names;
     }
@@ -128,7 +127,6 @@ public final class SendRequest {
         return bornTimestamp;
     }
 
-    /** Returns the application-defined flag. */
     public int flag() {
         return flag;
     }

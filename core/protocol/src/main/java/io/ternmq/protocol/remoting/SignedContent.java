@@ -34,11 +34,7 @@ public final class SignedContent {
         return request.fields().find(ADDED_LATER) >= 0;
     }
 
-    /**
-     * Feeds the signed content to the MAC.
-     *
-     * @param withLateField whether to include the field that some clients add after signing
-     */
+    /** @param withLateField whether to include the field that some clients add after signing */
     public void addTo(Mac mac, RemotingFrame request, boolean withLateField) {
         HeaderFields fields = request.fields();
         int count = sort(fields, withLateField ? null : ADDED_LATER);

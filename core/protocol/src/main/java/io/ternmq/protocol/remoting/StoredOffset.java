@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
  * {@code queue:offset,queue:offset}.
  */
 public record StoredOffset(int queueId, long offset) {
-    /** The name of the response field. */
     public static final String FIELD = "storedAt";
 
     public static String format(List<StoredOffset> places) {
@@ -21,7 +20,6 @@ public record StoredOffset(int queueId, long offset) {
     /**
      * Reads the locations of a batch's messages from a send response.
      *
-     * @param count the number of messages in the batch
      * @throws BadFieldException if the response lacks them
      */
     public static List<StoredOffset> of(RemotingFrame response, int count) throws BadFieldException {

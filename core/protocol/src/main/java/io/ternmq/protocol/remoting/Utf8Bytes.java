@@ -1,6 +1,5 @@
 package io.ternmq.protocol.remoting;
 
-/** Encodes code points as UTF-8. */
 final class Utf8Bytes {
     private Utf8Bytes() {}
 

@@ -4,8 +4,6 @@ package io.ternmq.protocol.remoting;
  * Limits on the memory that a peer's frame may use.
  *
  * @param frameBytesMax maximum frame size, excluding the length field; checked before the frame is buffered
- * @param headerBytesMax maximum header size
- * @param fieldCountMax maximum number of ext fields
  */
 public record WireLimits(int frameBytesMax, int headerBytesMax, int fieldCountMax) {
     /**

@@ -11,8 +11,6 @@ import java.util.List;
  * One notification to a channel.
  *
  * @param server the name of the server that raised the alerts
- * @param firing the firing alerts
- * @param resolved the resolved alerts
  */
 public record AlertNotification(String server, List<Alert> firing, List<Alert> resolved) {
     private static final DateTimeFormatter TIME =
@@ -23,7 +21,6 @@ public record AlertNotification(String server, List<Alert> firing, List<Alert> r
         resolved = List.copyOf(resolved);
     }
 
-    /** Returns a one-line summary. */
     public String title() {
         List<String> parts = new ArrayList<>();
         if (!firing.isEmpty()) {

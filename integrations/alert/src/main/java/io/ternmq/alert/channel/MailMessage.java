@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Properties;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 
-/** Sends a notification as e-mail. */
 final class MailMessage {
     private static final String TIMEOUT_MS = "10000";
     private static final int TEXT_BYTES_MAX = 200_000;

@@ -14,11 +14,7 @@ public final class NotificationSender {
         this.clock = clock;
     }
 
-    /**
-     * Sends a notification.
-     *
-     * @throws DeliveryException if the service did not accept it, or the rate limit is exceeded
-     */
+    /** @throws DeliveryException if the service did not accept it, or the rate limit is exceeded */
     public void send(Channel channel, AlertNotification notification) throws DeliveryException {
         long nowMs = clock.time();
         String address = channel.mail() == null

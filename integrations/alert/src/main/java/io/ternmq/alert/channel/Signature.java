@@ -16,7 +16,6 @@ final class Signature {
 
     private Signature() {}
 
-    /** Returns the URL with the timestamp and signature appended. */
     static String dingTalk(String url, String secret, long nowMs) {
         String sign = hmac(secret, nowMs + "\n" + secret);
         return url + (url.contains("?") ? "&" : "?") + "timestamp=" + nowMs + "&sign="
@@ -28,7 +27,6 @@ final class Signature {
         return Long.toString(nowMs / SECOND_MS);
     }
 
-    /** Returns the signature for the request body. */
     static String feishu(String secret, String timestamp) {
         return hmac(timestamp + "\n" + secret, "");
     }

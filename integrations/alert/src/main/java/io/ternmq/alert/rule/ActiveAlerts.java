@@ -35,7 +35,6 @@ public final class ActiveAlerts {
         states.putIfAbsent(notified.key(), new State(notified, true, nowMs));
     }
 
-    /** Applies a rule's current violations. */
     public void update(AlertRule rule, List<RuleViolation> findings, long nowMs) {
         Set<String> found = new HashSet<>();
         for (RuleViolation violation : findings) {
@@ -60,7 +59,6 @@ public final class ActiveAlerts {
                         && (!entry.getValue().active || nowMs - entry.getValue().seenMs >= CLEAR_MS));
     }
 
-    /** Removes the alerts of all rules except the given ones. */
     public void retainRules(Set<String> rules) {
         states.keySet().removeIf(key -> !rules.contains(key.rule()));
     }

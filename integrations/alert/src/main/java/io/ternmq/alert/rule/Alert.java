@@ -5,10 +5,8 @@ import java.time.Instant;
 /**
  * An alert.
  *
- * @param rule the rule's name
  * @param subject the group, topic or schedule; {@link RuleViolation#SERVER} for the server itself
  * @param since when the violation was first seen
- * @param text a human-readable description
  */
 public record Alert(String rule, String subject, Instant since, String text) {
     public Key key() {

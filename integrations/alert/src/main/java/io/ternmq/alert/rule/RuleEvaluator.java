@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 public final class RuleEvaluator {
-    /** The window in which new dead letters are counted. */
     private static final long DEAD_LETTER_WINDOW_MS = TimeUnit.MINUTES.toMillis(15);
     /**
      * A group without consumers counts as abandoned if its backlog is older than this. An abandoned group raises no
@@ -81,7 +80,6 @@ public final class RuleEvaluator {
         return known;
     }
 
-    /** Returns the violations of a failed-schedule rule. */
     public List<RuleViolation> evaluate(AlertRule rule, List<ScheduleAdmin.Status> schedules) {
         return violations(rule, failed(schedules));
     }

@@ -4,12 +4,9 @@ package io.ternmq.alert.rule;
  * A current violation of a rule.
  *
  * @param subject the group, topic or schedule; {@link #SERVER} for the server itself
- * @param value the metric's value
- * @param text a human-readable description
  * @param canStartAlert whether this may start a new alert; false for an abandoned group, which only keeps an existing alert
  *     firing
  */
 public record RuleViolation(String subject, long value, String text, boolean canStartAlert) {
-    /** The subject of server-wide alerts. */
     public static final String SERVER = "server";
 }

@@ -27,18 +27,7 @@ public final class AlertResource {
 
     private AlertResource() {}
 
-    /**
-     * An alert rule. On PUT, omitted properties get their defaults.
-     *
-     * @param name ignored on PUT, where the path has the name
-     * @param watch the metric
-     * @param above the threshold
-     * @param of name patterns of the groups, topics or schedules to include, such as ["billing*"]
-     * @param except name patterns to exclude
-     * @param lasting how long the threshold must be exceeded before the alert fires, such as 5m
-     * @param repeat the repeat interval of notifications, such as 4h
-     * @param channels the channels to notify; empty for all
-     */
+    /** An alert rule. On PUT, omitted properties get their defaults. */
     public record RuleJson(
             @Nullable String name,
             @Nullable AlertMetric watch,
@@ -77,13 +66,6 @@ public final class AlertResource {
         }
     }
 
-    /**
-     * A request to silence alerts.
-     *
-     * @param rule a rule name pattern such as far-*; all rules if absent
-     * @param subject a group, topic or schedule name pattern; all if absent
-     * @param lasting the duration, such as 2h
-     */
     public record SilenceBody(
             @Nullable String rule,
             @Nullable String subject,

@@ -22,14 +22,7 @@ public final class AuditResource {
 
     private AuditResource() {}
 
-    /**
-     * An audit log entry.
-     *
-     * @param who the user name, authenticated or as reported by the client
-     * @param action such as {@code group reset}
-     * @param subject the affected topic or group
-     * @param details further fields, such as origin and outcome
-     */
+    /** An audit log entry. */
     public record Deed(
             Instant time,
             String who,

@@ -15,12 +15,7 @@ public final class ClusterResource {
 
     private ClusterResource() {}
 
-    /**
-     * Whether topics are advertised to producers.
-     *
-     * @param offered false while the server is drained: RocketMQ producers switch to another broker, and consumers
-     *     continue
-     */
+    /** Whether topics are advertised to producers. */
     public record Writes(boolean offered) {}
 
     public static List<Operation> operations() {

@@ -42,12 +42,7 @@ public final class CompatibilityRoutes {
         static final PartitionsBody DEFAULT = new PartitionsBody(null);
     }
 
-    /**
-     * A message in GoMQ's format.
-     *
-     * @param qos the MQTT QoS; ignored, since every message is stored
-     * @param retain the MQTT retain flag; ignored
-     */
+    /** A message in GoMQ's format. */
     public record PubBody(
             @Nullable String topic,
             @Nullable RawJson body,

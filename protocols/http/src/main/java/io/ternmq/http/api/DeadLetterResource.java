@@ -40,11 +40,6 @@ public final class DeadLetterResource {
 
     private DeadLetterResource() {}
 
-    /**
-     * A dead letter.
-     *
-     * @param reason the last failure, as reported by the consumer's client
-     */
     public record DeadLetterJson(
             MessageJson message,
             String group,
@@ -63,11 +58,7 @@ public final class DeadLetterResource {
         }
     }
 
-    /**
-     * Changes to a message that is resent; omitted properties stay unchanged.
-     *
-     * @param properties properties to set; an empty value removes one
-     */
+    /** Changes to a message that is resent; omitted properties stay unchanged. */
     public record EditBody(
             @Nullable String topic,
             @Nullable RawJson body,
@@ -80,12 +71,6 @@ public final class DeadLetterResource {
         }
     }
 
-    /**
-     * Options of a bulk retry or redrive.
-     *
-     * @param perSecond the rate limit; 100 by default
-     * @param ids the dead letters to redrive, in this order; by default all that were not redriven yet
-     */
     public record RedriveBody(
             @Nullable Integer perSecond, @Nullable List<String> ids) {
         static final RedriveBody DEFAULT = new RedriveBody(null, null);

@@ -19,12 +19,7 @@ public final class DefinitionResource {
 
     private DefinitionResource() {}
 
-    /**
-     * The definitions document; each list is sorted by name.
-     *
-     * @param version the format version, 1
-     * @param alertChannels without their secrets
-     */
+    /** The definitions document; each list is sorted by name. */
     public record Document(
             @Nullable Integer version,
             @Nullable List<TopicDefinition> topics,

@@ -35,13 +35,7 @@ public final class GroupResource {
 
     private GroupResource() {}
 
-    /**
-     * A request to create or update a group; omitted properties stay unchanged.
-     *
-     * @param retriesMax the number of redeliveries before a message is dead-lettered
-     * @param retryDelays the delay before each retry, such as ["10s", "1m"]; the last one applies to all later retries
-     * @param attributes attributes to set; an empty value removes one
-     */
+    /** A request to create or update a group; omitted properties stay unchanged. */
     public record GroupBody(
             @Nullable Boolean consumeEnabled,
             @Nullable Boolean broadcastEnabled,
@@ -69,12 +63,7 @@ public final class GroupResource {
         }
     }
 
-    /**
-     * A request to reset a group's offsets. Exactly one of {@code to}, {@code time} and {@code offset} must be set.
-     *
-     * @param time resets to the first message stored at or after this time
-     * @param preview whether to report the effect without changing anything
-     */
+    /** A request to reset a group's offsets. Exactly one of {@code to}, {@code time} and {@code offset} must be set. */
     public record ResetBody(
             @Nullable String topic,
             @Nullable Integer partition,
@@ -83,12 +72,6 @@ public final class GroupResource {
             @Nullable Long offset,
             boolean preview) {}
 
-    /**
-     * A request to copy offsets from another group.
-     *
-     * @param from the source group
-     * @param topic by default, all topics that the source group has consumed
-     */
     public record CopyBody(@Nullable String from, @Nullable String topic) {}
 
     /** A message that the group should skip permanently. */

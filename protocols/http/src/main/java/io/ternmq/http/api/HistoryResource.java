@@ -27,13 +27,9 @@ public final class HistoryResource {
 
     private HistoryResource() {}
 
-    /** The time range. */
     public enum Span {
-        /** The last hour, with a point every 10 seconds. */
         HOUR(Duration.ofHours(1)),
-        /** The last day, with a point every 5 minutes. */
         DAY(Duration.ofDays(1)),
-        /** The last month, with a point every 5 minutes. */
         MONTH(Duration.ofDays(31));
 
         private final Duration time;

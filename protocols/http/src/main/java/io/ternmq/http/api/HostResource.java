@@ -19,12 +19,6 @@ public final class HostResource {
         this.directory = directory;
     }
 
-    /**
-     * Disk and memory usage.
-     *
-     * @param diskBytes the size of the data disk
-     * @param heapUsedBytes includes garbage that is not collected yet
-     */
     public record Host(long diskBytes, long diskFreeBytes, long heapBytes, long heapUsedBytes) {}
 
     public List<Operation> operations() {

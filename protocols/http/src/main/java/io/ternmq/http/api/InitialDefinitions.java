@@ -22,7 +22,6 @@ public final class InitialDefinitions {
     /**
      * Imports the file unless the server already has an application topic or group.
      *
-     * @return whether the file was imported
      * @throws IllegalArgumentException if the file is unreadable or invalid
      */
     public static boolean importIfEmpty(Path file, AdminAreas admin) {

@@ -45,17 +45,6 @@ public final class LoginResource {
         this.authentication = authentication;
     }
 
-    /**
-     * The caller's login state.
-     *
-     * @param mayAsk whether the caller is authenticated or needs no authentication; if false, login is required
-     * @param hasUsers whether login with a user name is available
-     * @param needsToken whether login with the server token is available
-     * @param name the user name or self-declared name; null if there is none
-     * @param role the caller's global role; null if login is required
-     * @param grants the caller's own grants
-     * @param capabilities the optional features that the queue has
-     */
     public record Session(
             boolean mayAsk,
             boolean hasUsers,
@@ -65,12 +54,7 @@ public final class LoginResource {
             List<Grant> grants,
             List<Capability> capabilities) {}
 
-    /**
-     * Login credentials: a user and password, or the server token.
-     *
-     * @param token the content of the file http-token in the data directory
-     * @param name the name recorded in the audit log for a token login
-     */
+    /** Login credentials: a user and password, or the server token. */
     public record LoginBody(
             @Nullable String user,
             @Nullable String password,

@@ -21,19 +21,9 @@ public final class MemberResource {
 
     private MemberResource() {}
 
-    /**
-     * A message for a member to consume directly.
-     *
-     * @param id the message id or offset id
-     */
     public record TrialBody(
             @Nullable String topic, @Nullable String id) {}
 
-    /**
-     * The consumption mode of a group for a topic.
-     *
-     * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
-     */
     public record ModeBody(@Nullable String topic, MemberAdmin.@Nullable Mode mode, int shared) {}
 
     public static List<Operation> operations() {

@@ -49,7 +49,6 @@ final class MessageExport {
     private long remaining;
 
     enum Format {
-        /** One JSON object per line. */
         JSON_LINES,
         CSV
     }

@@ -37,7 +37,6 @@ public final class MqttResource {
 
     private MqttResource() {}
 
-    /** A retained message. */
     public record RetainedJson(
             String topic,
             int qos,

@@ -22,11 +22,6 @@ public final class PendingMessageResource {
 
     private PendingMessageResource() {}
 
-    /**
-     * A scheduled message.
-     *
-     * @param handle identifies the message; empty for a delay-level message, which cannot be changed
-     */
     public record TimedJson(
             String handle,
             String topic,
@@ -43,25 +38,12 @@ public final class PendingMessageResource {
         }
     }
 
-    /** The number of scheduled messages for a topic. */
     public record TimedCount(String topic, long count) {}
 
-    /**
-     * A request to reschedule a message.
-     *
-     * @param deliverAt the new delivery time; now by default
-     */
     public record MoveBody(@Nullable Instant deliverAt) {
         static final MoveBody NOW = new MoveBody(null);
     }
 
-    /**
-     * A pending transaction.
-     *
-     * @param producerGroup the group that receives the transaction checks
-     * @param checks the number of checks so far
-     * @param topic the destination on commit
-     */
     public record TransactionJson(
             long id,
             String producerGroup,

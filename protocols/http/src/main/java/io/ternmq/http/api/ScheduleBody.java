@@ -20,14 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to create or replace a schedule. Either {@code cron} or {@code every} must be set.
  *
- * @param name used in a definitions document; otherwise the path has the name
- * @param timeZone the server's by default
- * @param every the interval, such as 10m
- * @param start the first fire time of an interval; now by default
- * @param missed the misfire policy: one message for the latest missed tick, one for all of them, or none
  * @param paused true pauses the schedule, false resumes it; if absent, an existing schedule keeps its state
- * @param body text, any JSON, or Base64 bytes with encoding "base64"
- * @param encoding by default text for a string and JSON for anything else
  */
 public record ScheduleBody(
         @Nullable String name,

@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A schedule and its state.
  *
- * @param cron null for an interval schedule
- * @param every the interval; null for a cron schedule
  * @param keys null unless a key contains a space
- * @param next the next fire times
- * @param last the outcome of the last run
- * @param waiting why a due message cannot be sent yet
  */
 public record ScheduleJson(
         String name,

@@ -20,11 +20,6 @@ public final class ServerResource {
     private final Metrics metrics;
     private final Identity identity;
 
-    /**
-     * The server's identity.
-     *
-     * @param address the address advertised to clients
-     */
     public record Identity(
             String product, String version, String cluster, String broker, String address, Instant started) {}
 

@@ -27,13 +27,6 @@ public final class TopicResource {
 
     private TopicResource() {}
 
-    /**
-     * A request to create or update a topic.
-     *
-     * @param partitions 8 by default
-     * @param type normal, fifo, delay, transaction or priority to allow only that message type, or any
-     * @param attributes attributes to set; an empty value removes one
-     */
     public record TopicBody(
             @Nullable String name,
             @Nullable Integer partitions,
@@ -49,7 +42,6 @@ public final class TopicResource {
         }
     }
 
-    /** @param purged the number of deleted messages */
     public record TopicPurge(long purged) {}
 
     public static List<Operation> operations() {

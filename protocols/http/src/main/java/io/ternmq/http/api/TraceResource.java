@@ -11,13 +11,6 @@ import java.util.List;
 public final class TraceResource {
     private TraceResource() {}
 
-    /**
-     * The trace of a message.
-     *
-     * @param groups the message's state in each group of its topic
-     * @param reports the reports of clients that have tracing enabled, oldest first
-     * @param reported whether any client reported; the other properties come from the server either way
-     */
     public record TraceJson(
             MessageJson message,
             List<MessageTrace.GroupTrace> groups,

@@ -38,11 +38,6 @@ public final class UserResource {
 
     private UserResource() {}
 
-    /**
-     * Rights on topics or groups.
-     *
-     * @param pattern a name, a prefix followed by *, or * for all
-     */
     public record GrantBody(
             Grant.@Nullable Kind kind,
             @Nullable String pattern,
@@ -59,13 +54,7 @@ public final class UserResource {
         }
     }
 
-    /**
-     * A request to create or update a user; omitted properties stay unchanged.
-     *
-     * @param password for interactive login; empty removes it
-     * @param secret the signing key of applications, also accepted as a password; empty removes it
-     * @param grants rights in addition to the role; replaces all existing grants
-     */
+    /** A request to create or update a user; omitted properties stay unchanged. */
     public record UserBody(
             @Nullable Role role,
             @Nullable Boolean enabled,
@@ -90,22 +79,11 @@ public final class UserResource {
         }
     }
 
-    /**
-     * A request to create an API token.
-     *
-     * @param expiresIn the lifetime, such as 90d; unlimited by default
-     */
     public record TokenBody(
             @Nullable String user,
             @Nullable String label,
             @Nullable String expiresIn) {}
 
-    /**
-     * A newly created API token.
-     *
-     * @param token the secret value, returned only once
-     * @param expiresAt null if the token never expires
-     */
     public record NewToken(
             String token, String id, String user, @Nullable Instant expiresAt) {
         /** Omits secrets. */

@@ -28,11 +28,7 @@ public final class HttpAuthenticator {
         this.authentication = authentication;
     }
 
-    /**
-     * Authenticates a request; rejects an unknown token.
-     *
-     * @param from the client's address
-     */
+    /** Authenticates a request; rejects an unknown token. */
     public CallerIdentity authenticate(HttpServerRequest request, HostAddress from) {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.startsWith(BEARER)) {
@@ -74,7 +70,6 @@ public final class HttpAuthenticator {
         return serverToken == null ? authentication.anonymous() : Principal.UNAUTHENTICATED;
     }
 
-    /** Returns the 401 problem for a request that lacks valid credentials. */
     public Problem authenticationRequired() {
         String serverTokenHint = "the content of the file http-token in the server's data directory";
         return Problem.of(

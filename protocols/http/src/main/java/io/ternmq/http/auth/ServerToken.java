@@ -22,7 +22,6 @@ public final class ServerToken {
         this.secret = secret.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws IllegalArgumentException if the secret is too short */
     public static ServerToken of(String secret) {
         if (secret.length() < CHARS_MIN) {
             throw new IllegalArgumentException(
@@ -50,7 +49,6 @@ public final class ServerToken {
         return new ServerToken(generated);
     }
 
-    /** Returns cryptographically secure random bytes. */
     public static byte[] random() {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
@@ -66,7 +64,6 @@ public final class ServerToken {
         return MessageDigest.isEqual(secret, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns a copy of the secret. */
     public byte[] secret() {
         return secret.clone();
     }

@@ -38,8 +38,6 @@ public final class SessionCookies {
     private final UnaryOperator<String> credentialFingerprints;
 
     /**
-     * A login.
-     *
      * @param isUser true for a user; false for a login with the server token or with a name only
      * @param name the user name, or a self-declared name that may be empty
      */
@@ -65,7 +63,6 @@ public final class SessionCookies {
         this.credentialFingerprints = credentialFingerprints;
     }
 
-    /** Starts a session by setting its cookie. */
     public void begin(Session session, HttpCall call) {
         long endS = (clockMs.getAsLong() + LIFETIME.toMillis()) / 1_000;
         String subject = (session.isUser ? USER : TOKEN) + session.name;
@@ -73,7 +70,6 @@ public final class SessionCookies {
         set(text + "." + encode(sign(text, session)), LIFETIME.toSeconds(), call);
     }
 
-    /** Ends the session by expiring its cookie. */
     public void end(HttpCall call) {
         set("", 0, call);
     }

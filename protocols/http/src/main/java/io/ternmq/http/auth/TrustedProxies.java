@@ -53,7 +53,6 @@ public final class TrustedProxies {
         return new TrustedProxies(subnets);
     }
 
-    /** Returns whether {@link #parse} accepts the text. */
     public static boolean isValid(String text) {
         try {
             TrustedProxies unused = parse(text);
@@ -63,7 +62,6 @@ public final class TrustedProxies {
         }
     }
 
-    /** Returns whether the request's connection is that of a trusted proxy. */
     public boolean isFromProxy(HttpServerRequest request) {
         return trusts(HttpCallers.address(request.remoteAddress()));
     }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public record BodyText(Encoding encoding, Object value) {
 
     public enum Encoding {
-        /** UTF-8 text. */
         TEXT,
         JSON,
         BASE64

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 
 /** One HTTP request and its response. Confined to the connection's event loop, unless a method says otherwise. */
 public final class HttpCall {
-    /** The path prefix of the API. */
     public static final String BASE = "/api/v1";
 
     public static final Parameter<String> CURSOR =
@@ -59,8 +58,6 @@ public final class HttpCall {
     private List<String> missing = List.of();
 
     /**
-     * A fully read request.
-     *
      * @param body must not be modified
      * @param memory charged for the body and the objects parsed from it
      */
@@ -143,7 +140,6 @@ public final class HttpCall {
         return query.has(parameter.name());
     }
 
-    /** Returns the value of a {@link Parameter#required required} parameter. */
     public <T> T require(Parameter<T> parameter) {
         return Problem.require(parameter.name(), get(parameter), parameter.expected());
     }
@@ -156,11 +152,7 @@ public final class HttpCall {
         return request().method().equals(HttpMethod.HEAD);
     }
 
-    /**
-     * Writes a part of a streamed response.
-     *
-     * @return a future that completes when the part is flushed; null if no memory is available now
-     */
+    /** @return a future that completes when the part is flushed; null if no memory is available now */
     public @Nullable Future<Void> tryWrite(Buffer part) {
         return writer.write(part);
     }
@@ -184,7 +176,6 @@ public final class HttpCall {
         return value == null ? otherwise : value;
     }
 
-    /** Returns the page selected by {@link #CURSOR} and {@link #LIMIT}. */
     public Page.Request page() {
         return new Page.Request(get(CURSOR, ""), get(LIMIT, LIMIT_DEFAULT));
     }
@@ -231,7 +222,6 @@ public final class HttpCall {
         return Json.read(incoming.body(), type, incoming.memory()::add);
     }
 
-    /** Parses the request body as JSON, or returns the default if the body is empty. */
     public <T> T body(Class<T> type, T otherwise) {
         return incoming.body().length == 0 ? otherwise : body(type);
     }
@@ -261,7 +251,6 @@ public final class HttpCall {
         }
     }
 
-    /** Runs an admin request that has no result and responds with 204 No Content. */
     public void respondNoContent(Consumer<AdminAreas> request) {
         execute(
                 areas -> {
@@ -305,11 +294,7 @@ public final class HttpCall {
         };
     }
 
-    /**
-     * Runs an admin request and responds with the bytes that it returns.
-     *
-     * @param isLarge whether the request must wait until the results of earlier ones have been consumed
-     */
+    /** @param isLarge whether the request must wait until the results of earlier ones have been consumed */
     public void respondBytes(String type, boolean isLarge, Function<ServerAdmin, byte[]> request) {
         requireParametersRead();
         submit(isLarge, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
@@ -332,7 +317,6 @@ public final class HttpCall {
                         otherwise));
     }
 
-    /** Returns whether the operation covers several shards. */
     public boolean hasShards() {
         return operation.parameters().contains(BROKER);
     }

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
  * The caller of an HTTP request. It is stateless and never joins a group.
  *
  * @param open whether the client is still connected; callable from any thread
- * @param principalSupplier supplies the current principal
  */
 record HttpCaller(
         CallerLoop callerLoop,

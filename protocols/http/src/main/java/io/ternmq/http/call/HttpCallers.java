@@ -49,11 +49,7 @@ public final class HttpCallers {
         return loops.computeIfAbsent(loop, missing -> new CallerLoop(missing, () -> {}));
     }
 
-    /**
-     * Converts a Vert.x address to the broker's type.
-     *
-     * @param remote null if the connection is closed
-     */
+    /** @param remote null if the connection is closed */
     public static HostAddress address(@Nullable SocketAddress remote) {
         return remote == null || remote.hostAddress() == null
                 ? UNKNOWN

@@ -78,8 +78,6 @@ public final class HttpMemory {
         private Reservation() {}
 
         /**
-         * Tries to reserve more bytes.
-         *
          * @return false if the budget is exhausted or this reservation is closed
          * @throws ProblemException with 413 if the bytes could never fit
          */

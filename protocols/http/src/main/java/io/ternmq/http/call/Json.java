@@ -133,7 +133,6 @@ public final class Json {
                 .createParser(utf8);
     }
 
-    /** Returns whether the bytes are exactly one JSON value. */
     static boolean isValid(byte[] utf8) {
         try (JsonParser in = parser(utf8, TEXT_CHARS_MAX)) {
             return in.nextToken() != null && in.skipChildren().nextToken() == null;

@@ -10,19 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message in API responses.
- *
- * @param id the producer's message id, or the offset id if there is none
- * @param offsetId the id that encodes the storage position
- * @param broker the shard that stores the message; null with a single shard
- * @param key the keys, separated by spaces
- * @param keys the keys one by one, which may contain spaces; null if there is none
- * @param sent the creation time by the producer's clock
- * @param sender the producer's host and port
- * @param attempts the number of failed deliveries
- * @param bodyBytes the full length of the body, even if truncated
- */
+/** A message in API responses. */
 public record MessageJson(
         String id,
         String offsetId,

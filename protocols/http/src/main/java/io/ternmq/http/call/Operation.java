@@ -16,14 +16,9 @@ import org.jspecify.annotations.Nullable;
  * One operation of the REST API.
  *
  * @param path with placeholders in braces, such as {@code /api/v1/topics/{topic}}
- * @param summary the OpenAPI summary
- * @param parameters the query parameters
  * @param body the type of the request body; null for none, {@link Object} for any
  * @param acceptsRawBody whether a non-JSON body is accepted as is
- * @param requiredRole the minimum role
  * @param isAudited whether the admin interface checks the role, so that it can audit a rejection
- * @param isPerShard whether it can be restricted to one shard
- * @param response the response schema
  * @param handler runs on the connection's event loop
  */
 public record Operation(
@@ -97,13 +92,11 @@ public record Operation(
             return this;
         }
 
-        /** Sets the type of the JSON request body. */
         public Builder accepts(Class<?> type) {
             body = type;
             return this;
         }
 
-        /** Makes the operation also accept a request body that is not JSON. */
         public Builder orRawBody() {
             acceptsRawBody = true;
             return this;

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param doc the OpenAPI description
  * @param parser returns null or throws {@link NumberFormatException} for invalid text
  * @param schema further JSON Schema keywords
- * @param <T> the type of the parsed value
  */
 public record Parameter<T>(
         String name,

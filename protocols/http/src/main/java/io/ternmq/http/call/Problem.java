@@ -33,7 +33,6 @@ public record Problem(
         return new Problem(TYPE_PREFIX + kind, title, status, detail, null, null, null);
     }
 
-    /** Returns a 400 problem for an invalid parameter or property. */
     public static Problem invalidValue(String field, String value, String expected) {
         return of(400, "invalid", "Invalid request", field, value, expected);
     }
@@ -73,7 +72,6 @@ public record Problem(
                 isValidationError ? validationError.group(3) : null);
     }
 
-    /** Returns whether the request may succeed if retried shortly. */
     @JsonIgnore
     public boolean isRetriable() {
         return status == 429 || status == 503;

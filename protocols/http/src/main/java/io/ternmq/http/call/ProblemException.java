@@ -10,7 +10,6 @@ public final class ProblemException extends RuntimeException {
         this.problem = problem;
     }
 
-    /** Rejects an invalid parameter or property with 400. */
     public static ProblemException invalid(String field, String value, String expected) {
         return new ProblemException(Problem.invalidValue(field, value, expected));
     }

@@ -59,12 +59,10 @@ final class Query {
         return text;
     }
 
-    /** Returns whether the parameter is present, without marking it as read. */
     boolean has(String name) {
         return actual.contains(name);
     }
 
-    /** Rejects a parameter that has not been read. */
     void requireAllRead() {
         if (read.size() == actual.size()) {
             return;

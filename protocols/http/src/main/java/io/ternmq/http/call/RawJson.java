@@ -28,7 +28,6 @@ public final class RawJson implements JsonSerializable {
         this.end = end;
     }
 
-    /** Returns the text as a JSON string. */
     public static RawJson ofText(String text) {
         byte[] json = Json.bytes(text);
         return new RawJson(json, 0, json.length);
@@ -89,7 +88,6 @@ public final class RawJson implements JsonSerializable {
         return source[start] == 'n';
     }
 
-    /** Returns a copy of the original bytes. */
     public byte[] bytes() {
         return Arrays.copyOfRange(source, start, end);
     }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * How the client reached the server, after applying the headers of trusted proxies.
  *
  * @param address the client's address; the port is 0 if a proxy reported it
- * @param isSecure whether the client used TLS
  * @param forwardedHost the host and port that the client called, if a trusted proxy reported them
  * @param prefix the path under which a trusted proxy exposes this server, such as {@code /mq}; otherwise empty
  */

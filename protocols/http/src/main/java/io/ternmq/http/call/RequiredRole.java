@@ -15,7 +15,6 @@ public enum RequiredRole {
     /** May also change users. */
     ADMIN;
 
-    /** Rejects a principal that lacks this role. */
     public void check(Principal principal) {
         switch (this) {
             case NOTHING -> {}

@@ -6,8 +6,6 @@ import java.util.List;
  * The schema of a response.
  *
  * @param type the record type, or {@link Void} for no body
- * @param form whether the body is one object, a list, a page or text
- * @param mediaTypes the possible media types
  */
 public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) {
     private ResponseSchema(Class<?> type, Form form) {

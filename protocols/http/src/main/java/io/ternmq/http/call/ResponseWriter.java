@@ -36,8 +36,6 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes the whole response.
-     *
      * @return false if nothing was written for lack of memory; this only happens for GET requests, which can be
      *     retried
      */
@@ -64,11 +62,7 @@ final class ResponseWriter {
         return true;
     }
 
-    /**
-     * Writes a part of a streamed body.
-     *
-     * @return a future that completes when the part is flushed; null if no memory is available now
-     */
+    /** @return a future that completes when the part is flushed; null if no memory is available now */
     @Nullable
     Future<Void> write(Buffer part) {
         int charged = chargeOf(part);

@@ -46,7 +46,6 @@ public final class TimeText {
         return duration == null || duration.compareTo(DURATION_MAX) > 0 ? null : duration;
     }
 
-    /** Parses a duration in a request's body, and rejects an invalid one. */
     public static Duration require(String field, String text, String expected) {
         Duration duration = duration(text);
         if (duration == null) {

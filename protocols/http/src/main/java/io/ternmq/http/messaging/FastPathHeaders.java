@@ -8,11 +8,7 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The headers of a send that qualifies for the fast path.
- *
- * @param authorization null if absent
- */
+/** @param authorization null if absent */
 record FastPathHeaders(String host, @Nullable String authorization, int contentBytes) {
     /**
      * The largest body that takes the fast path. Larger bodies arrive in many parts, and the Vert.x overhead is small
@@ -20,7 +16,6 @@ record FastPathHeaders(String host, @Nullable String authorization, int contentB
      */
     static final int CONTENT_BYTES_MAX = 64 * 1024;
 
-    /** Headers that do not affect a send. */
     private static final AsciiString[] IGNORED_HEADERS = {
         HttpHeaderNames.USER_AGENT,
         HttpHeaderNames.ACCEPT,

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parsed URI of a send that needs no URL decoding.
  *
- * @param uri the raw request URI
  * @param name the topic as the URI has it
  * @param topic its stored name
  * @param properties the message properties in record format; must not be modified

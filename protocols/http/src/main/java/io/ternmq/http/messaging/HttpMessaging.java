@@ -57,7 +57,6 @@ public interface HttpMessaging {
     /** The lease and its expiry are meaningful only after an extension. */
     record Settled(LeaseStatus status, String lease, long untilMs) {}
 
-    /** Returns the error for a malformed lease. */
     static RuntimeException invalidLease(String text) {
         return ProblemException.invalid("lease", text, "the lease of a received message");
     }

@@ -14,18 +14,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message in a send request.
- *
- * @param body text, any JSON, or Base64 bytes with encoding "base64"
- * @param encoding by default text for a string and JSON for anything else
- * @param id generated if absent
- * @param key one or more keys, separated by spaces
- * @param keys keys that may contain spaces
- * @param delay the delivery delay, such as 90s
- * @param lane the canary lane whose consumers should receive the message
- * @param priority 0 or more; a priority topic delivers higher priorities first
- */
 record MessageBody(
         @Nullable RawJson body,
         BodyText.@Nullable Encoding encoding,

@@ -67,21 +67,8 @@ public final class ReceiveResource {
         this.shards = new ShardNames(messaging);
     }
 
-    /**
-     * A leased message.
-     *
-     * @param lease used to acknowledge, nack or extend it
-     * @param until when it becomes visible again, unless the lease is extended
-     * @param attempt the delivery count, including this delivery
-     */
     public record TakenMessage(String lease, Instant until, int attempt, MessageJson message) {}
 
-    /**
-     * An extended lease.
-     *
-     * @param lease the new lease, which invalidates the old one
-     * @param until when the message becomes visible again
-     */
     public record ExtendedLease(String lease, Instant until) {}
 
     public List<Operation> operations() {

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for sending: either the raw request body, or JSON that describes one or more messages. */
 public final class SendResource {
-    /** Maximum number of messages per request. */
     static final int COUNT_MAX = 10_000;
 
     private static final String JSON = "application/json";
@@ -61,13 +60,6 @@ public final class SendResource {
     /** A batch of at least one message, stored atomically in one partition. */
     record MessagesBody(@Nullable List<MessageBody> messages) {}
 
-    /**
-     * The receipt for a stored message.
-     *
-     * @param offset null for a scheduled message
-     * @param handle cancels a scheduled message; null for other messages
-     * @param broker the shard that has the partition; null with a single shard
-     */
     public record Receipt(
             String id,
             String topic,
@@ -175,7 +167,6 @@ public final class SendResource {
         send(call, call.path("topic"), bodies, true);
     }
 
-    /** Sends a body on behalf of the caller and responds. */
     public void send(HttpCall call, String topic, byte[] body) {
         send(call, topic, List.of(new Outgoing(body, Map.of(), 0, clock.time())), false);
     }

@@ -37,12 +37,6 @@ public final class Metrics {
     private final String cluster;
     private final List<String> shards;
 
-    /**
-     * The response to a scrape.
-     *
-     * @param type the media type
-     * @param isCompressed whether the text is gzip-compressed
-     */
     public record Exposition(String type, boolean isCompressed, ByteBuf text) {}
 
     /** The series that one shard contributes to a metric family. */

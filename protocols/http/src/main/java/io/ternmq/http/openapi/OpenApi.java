@@ -52,7 +52,6 @@ public final class OpenApi {
 
     private OpenApi() {}
 
-    /** Returns the document, ready to be serialized as JSON. */
     public static Map<String, Object> document(String version, List<Operation> operations) {
         OpenApi api = new OpenApi();
         Map<String, Map<String, Object>> paths = new TreeMap<>();

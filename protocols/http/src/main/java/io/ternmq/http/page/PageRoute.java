@@ -25,7 +25,6 @@ public final class PageRoute {
         this.pages = pages;
     }
 
-    /** Creates a route for the pages found on the class path. */
     public static PageRoute ofClassPath() {
         return new PageRoute(ServiceLoader.load(Pages.class, PageRoute.class.getClassLoader())
                 .findFirst()

@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Pages {
     /**
-     * A static file.
-     *
-     * @param type the media type
      * @param bytes the content; must not be modified
      * @param tag the ETag, which changes with the content
      * @param permanent whether the content at this path never changes

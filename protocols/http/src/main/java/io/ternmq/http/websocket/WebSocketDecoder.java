@@ -34,7 +34,6 @@ final class WebSocketDecoder {
     private boolean isFragmented;
     private boolean isEnded;
 
-    /** Receives what the frames contain. */
     interface Listener {
         void onData(byte[] bytes);
 

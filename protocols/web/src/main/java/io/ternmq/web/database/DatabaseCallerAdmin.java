@@ -9,7 +9,6 @@ import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.SingleShardAdmin;
-import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
 import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
