@@ -767,17 +767,9 @@ public final class CommitLog implements AutoCloseable {
      * Returns the position to which retention may advance the log start. It is the first position of a segment, and
      * two verified checkpoints lie after it. Returns {@link #startPosition} if there is nothing to delete.
      *
+     * @param ageMs maps a write timestamp to its age
      * @param neededPosition data at or after this position must be kept; {@link Long#MAX_VALUE} if no data must be
      *     kept
-     */
-    public long retentionPosition(long nowMs, long neededPosition) {
-        return retentionPosition(timeMs -> nowMs - timeMs, neededPosition);
-    }
-
-    /**
-     * Like {@link #retentionPosition(long, long)}, with a caller-supplied measure of age.
-     *
-     * @param ageMs maps a write timestamp to its age
      */
     public long retentionPosition(LongUnaryOperator ageMs, long neededPosition) {
         return Math.max(bounds.startPosition(), retention.position(ageMs, neededPosition));

@@ -110,12 +110,11 @@ class CommitLogTest {
         }
         fixture.checkpoint();
         fixture.clock.advance(61_000);
-        assertThat(fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE))
-                .isZero();
+        assertThat(fixture.retentionPosition()).isZero();
         fixture.send(0, 60, 1000);
         fixture.checkpoint();
         fixture.clock.advance(61_000);
-        long position = fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE);
+        long position = fixture.retentionPosition();
         assertThat(position).isPositive();
         fixture.trim(position);
         fixture.maintain();

@@ -166,6 +166,11 @@ final class LogFixture {
         return position;
     }
 
+    /** Returns the position up to which retention may delete now, if no data must be kept. */
+    long retentionPosition() {
+        return log.retentionPosition(timeMs -> clock.time() - timeMs, Long.MAX_VALUE);
+    }
+
     void trim(long position) {
         log.beginBatch(clock.time());
         log.beginCommand();

@@ -206,7 +206,7 @@ final class LogSimulation {
         }
         long nowMs = fixture.clock.time();
         long begin = fixture.log.startPosition();
-        long position = fixture.log.retentionPosition(nowMs, Long.MAX_VALUE);
+        long position = fixture.log.retentionPosition(timeMs -> nowMs - timeMs, Long.MAX_VALUE);
         if (position > begin) {
             retention.checkCut(position, nowMs);
         }

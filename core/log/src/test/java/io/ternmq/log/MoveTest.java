@@ -25,7 +25,7 @@ class MoveTest {
         fixture.checkpoint();
         fixture.clock.advance(61_000);
         fixture.send(0, COUNT, 1000);
-        long position = fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE);
+        long position = fixture.retentionPosition();
         assertThat(position).isPositive();
         return position;
     }
@@ -126,7 +126,7 @@ class MoveTest {
             fixture.checkpoint();
             fixture.clock.advance(61_000);
             fixture.send(1, 77);
-            long next = fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE);
+            long next = fixture.retentionPosition();
             fixture.move(0, 3);
             fixture.trim(next);
             fixture.maintain();

@@ -233,7 +233,7 @@ class ReadErrorTest {
         fixture.send(0, 60, 1000);
         fixture.checkpoint();
         fixture.clock.advance(61_000);
-        long position = fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE);
+        long position = fixture.retentionPosition();
         fixture.trim(position);
         fixture.disk.failDeletes(2);
         fixture.maintain();

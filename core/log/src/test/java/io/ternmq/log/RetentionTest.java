@@ -22,11 +22,8 @@ class RetentionTest {
                 .findFirst()
                 .orElseThrow();
         fixture.disk.flipBit(second, EntryLayout.TIME + 2, 0);
-        assertThat(fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE))
-                .as("where the log begins")
-                .isZero();
+        assertThat(fixture.retentionPosition()).as("where the log begins").isZero();
         fixture.clock.advance(61_000);
-        assertThat(fixture.log.retentionPosition(fixture.clock.time(), Long.MAX_VALUE))
-                .isPositive();
+        assertThat(fixture.retentionPosition()).isPositive();
     }
 }

@@ -112,8 +112,8 @@ public final class Shard implements AutoCloseable {
             ShardSettings settings, ShardLog opened, EpochClock clock, NanoClock nanoClock, ShardListener listener) {
         Catalog catalog = opened.catalog();
         Mailbox mailbox = new Mailbox(settings.mailboxCountMax(), settings.mailboxBytesMax());
-        Replication replication = opened.replication(settings.flush() == Flush.SYNC);
-        ShardLoop loop = new ShardLoop(settings, opened, replication, mailbox, catalog, clock, nanoClock, listener);
+        BatchCommitter committer = opened.committer(settings.flush() == Flush.SYNC);
+        ShardLoop loop = new ShardLoop(settings, opened, committer, mailbox, catalog, clock, nanoClock, listener);
         loop.begin();
         return new Shard(settings, opened, loop, mailbox, catalog);
     }

@@ -165,8 +165,8 @@ public final class ShardLog implements AutoCloseable {
         isStateCurrent = current;
     }
 
-    Replication replication(boolean fsync) {
-        return new LocalDiskCommit(fsync && !replicated);
+    BatchCommitter committer(boolean fsync) {
+        return new BatchCommitter(fsync && !replicated);
     }
 
     /** Returns a deduplicator of retried sends for the shard, or null outside a cluster. */

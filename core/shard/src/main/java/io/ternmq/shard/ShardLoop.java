@@ -58,7 +58,7 @@ final class ShardLoop {
     private final boolean earlyAck;
     private final ShardLog opened;
     private final CommitLog log;
-    private final Replication replication;
+    private final BatchCommitter committer;
     private final ShardState state;
     private final Mailbox mailbox;
     private final Catalog catalog;
@@ -95,7 +95,7 @@ final class ShardLoop {
     ShardLoop(
             ShardSettings settings,
             ShardLog opened,
-            Replication replication,
+            BatchCommitter committer,
             Mailbox mailbox,
             Catalog catalog,
             EpochClock clock,
@@ -107,7 +107,7 @@ final class ShardLoop {
         opened.setStateCurrent(false);
         this.log = opened.log();
         this.state = opened.state();
-        this.replication = replication;
+        this.committer = committer;
         this.retriedSends = opened.retriedSends();
         this.mailbox = mailbox;
         this.catalog = catalog;
@@ -436,7 +436,7 @@ final class ShardLoop {
             }
             groupCommit.begin();
             opened.setStateCurrent(true);
-            unwritten = !replication.commit(log);
+            unwritten = !committer.commit(log);
             opened.setStateCurrent(false);
             groupCommit.end();
             if (unwritten) {
@@ -448,7 +448,7 @@ final class ShardLoop {
                 retriedSends.committed(groupCommit.lastNanos());
             }
         } else {
-            replication.confirm(log);
+            committer.confirm(log);
         }
         state.publish(catalog);
         notifyWatches();
@@ -457,7 +457,7 @@ final class ShardLoop {
         if (syncFlush) {
             groupCommit.onAcknowledged(writers + arrived);
         }
-        replication.afterResponses(log);
+        committer.afterResponses(log);
     }
 
     private void notifyWatches() {

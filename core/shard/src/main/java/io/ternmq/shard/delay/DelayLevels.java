@@ -1,7 +1,6 @@
 package io.ternmq.shard.delay;
 
 import io.ternmq.shard.state.DelayCursors;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -17,13 +16,9 @@ public final class DelayLevels {
 
     private DelayLevels() {}
 
+    /** Returns the delay of a level from 1 to {@link #LEVEL_MAX}. */
     public static long delayMs(int level) {
         return MILLIS[level];
-    }
-
-    /** Returns the delay of a level from 1 to {@link #LEVEL_MAX}. */
-    public static Duration delay(int level) {
-        return Duration.ofMillis(MILLIS[level]);
     }
 
     /** Returns all delays, starting with level 1. */

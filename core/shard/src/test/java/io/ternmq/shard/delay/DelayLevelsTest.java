@@ -39,7 +39,6 @@ class DelayLevelsTest {
         assertThat(DelayLevels.allMs()).isEqualTo(CLASSIC_MS);
         for (int level = 1; level <= 18; level++) {
             assertThat(DelayLevels.delayMs(level)).isEqualTo(CLASSIC_MS.get(level - 1));
-            assertThat(DelayLevels.delay(level)).hasMillis(CLASSIC_MS.get(level - 1));
             assertThat(DelayLevels.levelOf(CLASSIC_MS.get(level - 1))).isEqualTo(level);
         }
     }
