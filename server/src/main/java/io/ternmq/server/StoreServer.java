@@ -1,10 +1,10 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.node.admin.AdminCaller;
@@ -27,12 +27,12 @@ public final class StoreServer implements AutoCloseable {
 
     private static final int HEAP_PER_READ_AHEAD = 4;
 
-    private final Engine engine;
+    private final JdbcEngine engine;
     private final DatabaseBackend backend;
     private final HttpServer http;
     private final LiveSettings live;
 
-    private StoreServer(Engine engine, DatabaseBackend backend, HttpServer http, LiveSettings live) {
+    private StoreServer(JdbcEngine engine, DatabaseBackend backend, HttpServer http, LiveSettings live) {
         this.live = live;
         this.engine = engine;
         this.backend = backend;
@@ -59,10 +59,10 @@ public final class StoreServer implements AutoCloseable {
                 directory,
                 true);
         ServerTls tls = EngineSettings.remoting(config).tls();
-        Engine engine = open(config);
+        JdbcEngine engine = open(config);
         DatabaseBackend backend = null;
         try {
-            JdbcProvider.limitReadAhead(engine, Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
+            engine.limitReadAhead(Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
             backend = new DatabaseBackend(engine, options);
             ServerAdmin owner = backend.as(AdminCaller.OWNER);
             if (options.access() == AccessMode.REQUIRED) {
@@ -105,7 +105,7 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    private static Engine open(ServerConfig config) {
+    private static JdbcEngine open(ServerConfig config) {
         try {
             return JdbcProvider.openForServer(config.get(ServerSetting.STORE_URL), "http", storeSettings(config));
         } catch (IllegalArgumentException invalid) {

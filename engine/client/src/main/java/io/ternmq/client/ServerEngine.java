@@ -251,15 +251,15 @@ final class ServerEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberOptions context, Runnable events) {
+    public CompletableFuture<GroupMember> join(MemberOptions options, Runnable events) {
         PopClient popClient =
-                new PopClient(new PopContext(context, routes, connections, servers, clock, nanoClock, timeoutMs));
+                new PopClient(new PopContext(options, routes, connections, servers, clock, nanoClock, timeoutMs));
         return guarded(() -> registration
-                .join(context, events)
-                .thenCompose(membership -> LatestStart.skipExisting(this, context, PEER_START_GRACE)
+                .join(options, events)
+                .thenCompose(membership -> LatestStart.skipExisting(this, options, PEER_START_GRACE)
                         .thenCompose(begun -> popClient.enterLane())
                         .<GroupMember>thenApply(entered -> new ServerGroupMember(
-                                registration.clientId(), context, membership, popClient, resetListeners))
+                                registration.clientId(), options, membership, popClient, resetListeners))
                         .whenComplete((member, failure) -> {
                             if (failure != null) {
                                 CompletableFuture<Void> unused = membership.leave();

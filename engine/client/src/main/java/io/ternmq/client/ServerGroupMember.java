@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class ServerGroupMember implements GroupMember {
 
     private final String name;
-    private final MemberOptions context;
+    private final MemberOptions options;
     private final ClientRegistration.Membership membership;
     private final PopClient popClient;
     private final OffsetResetListeners resetListeners;
@@ -29,12 +29,12 @@ final class ServerGroupMember implements GroupMember {
 
     ServerGroupMember(
             String name,
-            MemberOptions context,
+            MemberOptions options,
             ClientRegistration.Membership membership,
             PopClient popClient,
             OffsetResetListeners resetListeners) {
         this.name = name;
-        this.context = context;
+        this.options = options;
         this.membership = membership;
         this.popClient = popClient;
         this.resetListeners = resetListeners;
@@ -52,10 +52,10 @@ final class ServerGroupMember implements GroupMember {
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
-        return context.mode() == MemberOptions.Mode.LEASED
+        return options.mode() == MemberOptions.Mode.LEASED
                 ? popClient.receive(request)
                 : CompletableFuture.failedFuture(new UnsupportedException(
-                        "receive: by a member that is " + context.mode() + " (expected: one that is LEASED)"));
+                        "receive: by a member that is " + options.mode() + " (expected: one that is LEASED)"));
     }
 
     @Override
@@ -109,8 +109,8 @@ final class ServerGroupMember implements GroupMember {
      */
     @Override
     public void onReset(Consumer<Map<Partition, Long>> listener) {
-        if (context.mode() == MemberOptions.Mode.PARTITIONED) {
-            unsubscribers.add(resetListeners.listen(context.group(), listener));
+        if (options.mode() == MemberOptions.Mode.PARTITIONED) {
+            unsubscribers.add(resetListeners.listen(options.group(), listener));
         }
     }
 

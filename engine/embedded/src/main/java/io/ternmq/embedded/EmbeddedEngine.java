@@ -67,7 +67,7 @@ final class EmbeddedEngine implements Engine {
      * Runs continuations after a topic or group is created. Separate from the callback thread, because an application
      * callback may block until a topic or group has been created.
      */
-    private final CallbackThread creationThread = new CallbackThread("ternmq-made");
+    private final CallbackThread creationThread = new CallbackThread("ternmq-create");
 
     private final EmbeddedGroupMembers members;
     private final EmbeddedMessageDecoder decoder = new EmbeddedMessageDecoder(EmbeddedTopics.BROKER);
@@ -231,31 +231,31 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
-        return AsyncCalls.of(() -> joinGroup(terms, events));
+    public CompletableFuture<GroupMember> join(MemberOptions memberOptions, Runnable events) {
+        return AsyncCalls.of(() -> joinGroup(memberOptions, events));
     }
 
-    private CompletableFuture<GroupMember> joinGroup(MemberOptions terms, Runnable events) {
+    private CompletableFuture<GroupMember> joinGroup(MemberOptions memberOptions, Runnable events) {
         if (closed.get()) {
-            throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
+            throw new ClosedException("cannot join '" + memberOptions.group() + "': the queue is closed");
         }
-        if (terms.mode() == MemberOptions.Mode.PARTITIONED) {
-            throw new UnsupportedException("group '" + terms.group()
+        if (memberOptions.mode() == MemberOptions.Mode.PARTITIONED) {
+            throw new UnsupportedException("group '" + memberOptions.group()
                     + "': partition assignment is not supported (expected: leased messages, so no allocate(); "
                     + "use ordered() if messages depend on one another)");
         }
         String instance = options.instance().isEmpty() ? FIRST_INSTANCE : options.instance();
         EmbeddedMember member = new EmbeddedMember(
                 instance + '-' + memberNumber.incrementAndGet(),
-                terms,
+                memberOptions,
                 new EmbeddedMember.Dependencies(access, consumeService, client, members, decoder));
         List<CompletableFuture<?>> creations = new ArrayList<>();
-        creations.add(topics.getOrCreateGroup(terms.group()));
-        terms.topics().keySet().forEach(topic -> creations.add(topics.getOrCreate(topic)));
+        creations.add(topics.getOrCreateGroup(memberOptions.group()));
+        memberOptions.topics().keySet().forEach(topic -> creations.add(topics.getOrCreate(topic)));
         return Futures.all(creations)
-                .thenCompose(created -> LatestStart.skipExisting(this, terms, Duration.ZERO))
+                .thenCompose(created -> LatestStart.skipExisting(this, memberOptions, Duration.ZERO))
                 .thenApply(begun -> {
-                    members.add(terms.group(), member, events);
+                    members.add(memberOptions.group(), member, events);
                     return member;
                 });
     }

@@ -30,7 +30,7 @@ final class EmbeddedGroupMembers {
         List<Runnable> others;
         synchronized (this) {
             Map<EmbeddedMember, Runnable> members = groups.computeIfAbsent(group, name -> new LinkedHashMap<>());
-            members.keySet().forEach(member::requireSameFilters);
+            members.keySet().forEach(other -> member.options().requireSameFilters(other.options()));
             others = new ArrayList<>(members.values());
             members.put(member, onMembershipChange);
             listed.seen(new Pollers.Poller(group, member.name(), "this process", "java"), LISTED_MS);

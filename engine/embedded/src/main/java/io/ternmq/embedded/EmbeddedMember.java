@@ -57,32 +57,8 @@ final class EmbeddedMember implements GroupMember {
         options.topics().forEach((topic, filter) -> subscriptions.put(topic, Filters.subscription(topic, filter)));
     }
 
-    /**
-     * A message that one member filters out counts as consumed for the whole group, so members with different filters
-     * would lose each other's messages. Members of different canary lanes may have different filters, because they
-     * receive different messages anyway.
-     *
-     * @throws InvalidRequestException if the other member has a different filter
-     */
-    void requireSameFilters(EmbeddedMember other) {
-        if (!options.lane().equals(other.options.lane())) {
-            return;
-        }
-        subscriptions.forEach((topic, filter) -> {
-            TopicSubscription others = other.subscriptions.get(topic);
-            if (others != null && !isSame(filter, others)) {
-                throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + options.group() + "': "
-                        + filter.expression() + " (expected: " + others.expression()
-                        + ", like the group's other consumers; use one group per filter, or one consumer whose "
-                        + "filter covers both)");
-            }
-        });
-    }
-
-    private static boolean isSame(TopicSubscription one, TopicSubscription other) {
-        boolean isByTag = one.filter() == null && other.filter() == null;
-        return one.expression().equals(other.expression())
-                || (isByTag && one.tags().equals(other.tags()));
+    MemberOptions options() {
+        return options;
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
-    static final ProduceOptions TERMS = new ProduceOptions(EmbeddedClient.HOST, "", false);
+    static final ProduceOptions OPTIONS = new ProduceOptions(EmbeddedClient.HOST, "", false);
 
     private final Shard shard;
     private final EmbeddedClient client;
@@ -30,7 +30,7 @@ final class Sends {
     Sends(Shard shard, EmbeddedClient client) {
         this.shard = shard;
         this.client = client;
-        this.produceService = new ProduceService(shard, TERMS, group -> false, this::onStored);
+        this.produceService = new ProduceService(shard, OPTIONS, group -> false, this::onStored);
     }
 
     /** Counts the sends from now on. */

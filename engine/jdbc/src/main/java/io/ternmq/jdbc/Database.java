@@ -96,7 +96,7 @@ record Database(
     private static Dialect dialect(String product, String prefix, int version) {
         return switch (product.toLowerCase(Locale.ROOT)) {
             case "postgresql" -> new PostgresDialect(prefix, version);
-            case "mariadb", "mysql" -> new MySqlDialect(prefix, version);
+            case "mariadb", "mysql" -> MySqlDialect.of(prefix, version);
             default ->
                 throw new IllegalArgumentException(
                         "database: " + product + " (expected: PostgreSQL, MariaDB or MySQL)");

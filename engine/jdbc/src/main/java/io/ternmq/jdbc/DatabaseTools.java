@@ -2,7 +2,6 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.engine.Engine;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -48,7 +47,7 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     /** Returns the engine, which is closed with this object. */
-    public Engine engine() {
+    public JdbcEngine engine() {
         return engine;
     }
 

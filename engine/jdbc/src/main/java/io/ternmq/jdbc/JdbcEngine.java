@@ -70,7 +70,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The engine that keeps a queue in a relational database. Thread-safe. */
-final class JdbcEngine implements Engine {
+public final class JdbcEngine implements Engine {
 
     private static final Duration CHECKS_EVERY = Duration.ofSeconds(1);
     private static final Duration RETENTION_EVERY = Duration.ofMinutes(1);
@@ -137,8 +137,8 @@ final class JdbcEngine implements Engine {
                 nanoTime);
         this.appending = session.apply("ternmq-append");
         this.reading = session.apply("ternmq-read");
-        this.checkpointing = session.apply("ternmq-note");
-        this.background = session.apply("ternmq-aside");
+        this.checkpointing = session.apply("ternmq-checkpoint");
+        this.background = session.apply("ternmq-background");
         this.recalling = session.apply("ternmq-recall");
         this.topics = new JdbcTopics(checkpointing, dialect, settings.partitions());
         this.log = new LogTableReader(dialect);
@@ -239,15 +239,19 @@ final class JdbcEngine implements Engine {
         return schedules;
     }
 
-    SharedState state() {
+    public SharedState state() {
         return state;
     }
 
-    void limitReadAhead(long bytesMax) {
+    /**
+     * Limits the heap for prefetched and unacknowledged messages. One group may use a quarter of it for one topic. Call
+     * before anything is consumed.
+     */
+    public void limitReadAhead(long bytesMax) {
         tail.limitReadAhead(bytesMax);
     }
 
-    DetachedLeases detachedLeases() {
+    public DetachedLeases detachedLeases() {
         return consumers.detachedLeases();
     }
 
@@ -371,13 +375,13 @@ final class JdbcEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
+    public CompletableFuture<GroupMember> join(MemberOptions member, Runnable events) {
         return Futures.of(() -> {
             if (closed.get()) {
-                throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
+                throw new ClosedException("cannot join '" + member.group() + "': the queue is closed");
             }
 
-            return consumers.join(this, terms, events);
+            return consumers.join(this, member, events);
         });
     }
 
@@ -422,7 +426,8 @@ final class JdbcEngine implements Engine {
         return health.check();
     }
 
-    Partition target(Partition selected, Message message) {
+    /** Returns the partition that a send would actually go to. In a priority topic, it may differ from the selected one. */
+    public Partition target(Partition selected, Message message) {
         return sends.target(selected, message).partition();
     }
 

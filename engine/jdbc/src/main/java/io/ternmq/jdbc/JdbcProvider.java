@@ -1,13 +1,8 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.Message;
-import io.ternmq.Partition;
 import io.ternmq.TernMQ;
-import io.ternmq.engine.Engine;
-import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
-import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.EngineProvider;
@@ -45,7 +40,7 @@ public final class JdbcProvider implements EngineProvider {
      * Opens the queue for a server. It deletes the expired messages of topics without their own retention only if
      * {@code retention.time} is set, because it does not know the applications' retention time otherwise.
      */
-    public static Engine openForServer(String url, String instance, Map<String, String> settings) {
+    public static JdbcEngine openForServer(String url, String instance, Map<String, String> settings) {
         JdbcSettings parsed = JdbcSettings.of(settings);
         boolean knowsRetention = settings.containsKey("retention.time");
         JdbcEngine engine = engine(
@@ -64,29 +59,6 @@ public final class JdbcProvider implements EngineProvider {
             engine.enforceTopicRetention();
         }
         return engine;
-    }
-
-    /** @param engine one that this provider has opened */
-    public static DetachedLeases detachedLeases(Engine engine) {
-        return ((JdbcEngine) engine).detachedLeases();
-    }
-
-    /**
-     * Returns the partition that a send would actually go to. In a priority topic, it may differ from the selected one.
-     *
-     * @param engine one that this provider has opened
-     */
-    public static Partition target(Engine engine, Partition selected, Message message) {
-        return ((JdbcEngine) engine).target(selected, message);
-    }
-
-    /**
-     * Limits the heap for prefetched and unacknowledged messages. One group may use a quarter of it for one topic.
-     *
-     * @param engine one that this provider has opened, and that consumes nothing yet
-     */
-    public static void limitReadAhead(Engine engine, long bytesMax) {
-        ((JdbcEngine) engine).limitReadAhead(bytesMax);
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
@@ -112,14 +84,5 @@ public final class JdbcProvider implements EngineProvider {
         } catch (SQLException e) {
             throw SqlFailures.of("the queue could not be opened", e);
         }
-    }
-
-    /**
-     * Returns the values and leases that the processes of a queue share.
-     *
-     * @param engine one that this provider has opened
-     */
-    public static SharedState state(Engine engine) {
-        return ((JdbcEngine) engine).state();
     }
 }

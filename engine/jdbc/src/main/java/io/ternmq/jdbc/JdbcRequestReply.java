@@ -160,13 +160,13 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     public void onRows(FetchRange range, List<MessageRow> rows) {
         next = rows.get(rows.size() - 1).pos() + 1;
         for (MessageRow row : rows) {
-            CompletableFuture<StoredMessage> answer = waiting.find(row.id());
-            if (answer != null) {
+            CompletableFuture<StoredMessage> pending = waiting.find(row.id());
+            if (pending != null) {
                 StoredMessage response = row.message(range.part(), 1, 0);
                 if (response.properties().containsKey(FAILED)) {
-                    answer.completeExceptionally(new RequestFailedException(new String(response.body(), UTF_8)));
+                    pending.completeExceptionally(new RequestFailedException(new String(response.body(), UTF_8)));
                 } else {
-                    answer.complete(response);
+                    pending.complete(response);
                 }
             }
         }

@@ -149,7 +149,7 @@ class DatabaseDeduplicationTest {
         try (Connection connection = database.connect()) {
             Dialect dialect = connection.getMetaData().getURL().contains("postgresql")
                     ? new PostgresDialect("unique_", 3)
-                    : new MySqlDialect("unique_", 3);
+                    : MySqlDialect.of("unique_", 3);
             connection.setAutoCommit(false);
             mq.joining(connection).send(message("joined"));
             connection.setAutoCommit(true);

@@ -39,7 +39,7 @@ class DatabaseTopicRetentionTest {
     @CsvSource({"POSTGRESQL, true", "MARIADB, true", "MYSQL, false"})
     void whatMustStayOutlivesTheLogTablesAndTheRestGoes(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
-        dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : new MySqlDialect("own_", 3);
+        dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : MySqlDialect.of("own_", 3);
         JdbcRetention retention = new JdbcRetention(dialect, "test", KEPT, truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();

@@ -43,7 +43,7 @@ class FewRightsTest {
                 .hasMessageContaining("schema " + (isPostgres ? "postgresql" : "mysql"));
         makeTables(database, isPostgres);
 
-        Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : new MySqlDialect("tern_", 2);
+        Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : MySqlDialect.of("tern_", 2);
         JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", KEPT, true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();

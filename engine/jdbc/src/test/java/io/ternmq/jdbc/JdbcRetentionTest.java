@@ -35,7 +35,7 @@ class JdbcRetentionTest {
     @CsvSource({"POSTGRESQL, false", "PGBOUNCER, true", "MARIADB, true", "MYSQL, false"})
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : new MySqlDialect("kept_", 2);
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : MySqlDialect.of("kept_", 2);
         JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", KEPT, truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();

@@ -217,7 +217,8 @@ class PoolTest {
             assertThatThrownBy(() -> mq.send(message.delay(Duration.ofMillis(1))))
                     .isInstanceOf(TernMQException.class);
             await().atMost(Delivered.TIMEOUT)
-                    .until(() -> failedThreads.containsAll(List.of("ternmq-append", "ternmq-read", "ternmq-note")));
+                    .until(() ->
+                            failedThreads.containsAll(List.of("ternmq-append", "ternmq-read", "ternmq-checkpoint")));
             isBroken.set(false);
 
             mq.send(message.body("plain"));

@@ -35,9 +35,9 @@ class SharedStateTest {
         try (DatabaseTools first = open(kind);
                 DatabaseTools second = open(kind);
                 Connection connection = DatabaseServer.shared(kind).connect()) {
-            SharedState one = JdbcProvider.state(first.engine());
-            SharedState other = JdbcProvider.state(second.engine());
-            Dialect dialect = kind.isPostgres() ? new PostgresDialect("state_", 3) : new MySqlDialect("state_", 3);
+            SharedState one = first.engine().state();
+            SharedState other = second.engine().state();
+            Dialect dialect = kind.isPostgres() ? new PostgresDialect("state_", 3) : MySqlDialect.of("state_", 3);
             comparesAndSets(new EntryRows(dialect), connection, other);
             listsByBytes(one);
             losesNoUpdate(one, other);

@@ -6,6 +6,7 @@ import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
@@ -51,7 +52,7 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(WebOptions options, Engine engine) {
         String name = engine.serverAdmin().shards().get(0);
         var database = new DatabaseBackend(
-                engine,
+                (JdbcEngine) engine,
                 new DatabaseBackend.Options(
                         name,
                         AccessMode.AUTO,

@@ -5,9 +5,9 @@ import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.engine.FilterTags;
 import io.ternmq.engine.MemberOptions;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +120,7 @@ record HeartbeatBody(
     }
 
     private void writeSubscription(JsonGenerator json, String topic, Filter filter) throws IOException {
-        List<String> tags = tags(filter);
+        List<String> tags = FilterTags.of(filter);
         json.writeStartObject();
         json.writeBooleanField("classFilterMode", false);
         json.writeArrayFieldStart("codeSet");
@@ -138,16 +138,5 @@ record HeartbeatBody(
         json.writeEndArray();
         json.writeStringField("topic", topic);
         json.writeEndObject();
-    }
-
-    private static List<String> tags(Filter filter) {
-        boolean isAll = filter.expression().trim().equals("*");
-        return filter.kind() != Filter.Kind.TAG || isAll
-                ? List.of()
-                : Arrays.stream(filter.expression().split("\\|\\|"))
-                        .map(String::trim)
-                        .filter(tag -> !tag.isEmpty())
-                        .distinct()
-                        .toList();
     }
 }

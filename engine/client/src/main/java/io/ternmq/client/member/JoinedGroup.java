@@ -3,7 +3,6 @@ package io.ternmq.client.member;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.MemberOptions;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 
 /**
  * A consumer group in which this client has members. Brokers see one member per client, so the local subscriptions are
@@ -43,39 +41,8 @@ final class JoinedGroup {
 
     /** @throws InvalidRequestException if the member's filter conflicts with that of another local member */
     void add(Joined member) {
-        joined.forEach(other -> requireSameFilters(member.options(), other.options()));
+        joined.forEach(other -> member.options().requireSameFilters(other.options()));
         joined.add(member);
-    }
-
-    /**
-     * Rejects different filters on the same topic. A message that one member filters out counts as consumed for the
-     * whole group, so a member with another filter would never see it. Members of different canary lanes are exempt,
-     * because they receive different messages anyway.
-     */
-    private static void requireSameFilters(MemberOptions mine, MemberOptions others) {
-        if (mine.mode() == MemberOptions.Mode.BROADCAST || !mine.lane().equals(others.lane())) {
-            return;
-        }
-        mine.topics().forEach((topic, filter) -> {
-            Filter other = others.topics().get(topic);
-            if (other != null && !isSame(filter, other)) {
-                throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + mine.group() + "': "
-                        + filter.expression() + " (expected: " + other.expression()
-                        + ", like the group's other consumers; use one group per filter, or one filter that matches"
-                        + " both)");
-            }
-        });
-    }
-
-    private static boolean isSame(Filter one, Filter other) {
-        boolean isByTag = one.kind() == Filter.Kind.TAG && other.kind() == Filter.Kind.TAG;
-        return one.equals(other) || (isByTag && tags(one).equals(tags(other)));
-    }
-
-    private static Set<String> tags(Filter filter) {
-        return Arrays.stream(filter.expression().split("\\|\\|", -1))
-                .map(String::trim)
-                .collect(Collectors.toSet());
     }
 
     /** Removes a member and returns whether it was the last. */

@@ -1,21 +1,18 @@
 package io.ternmq.client.message;
 
 import io.ternmq.Filter;
+import io.ternmq.engine.FilterTags;
 import io.ternmq.engine.StoredMessage;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Drops messages that passed the broker's filter only because of a tag hash collision. If the consumer's filter is not
  * a tag filter, every message is kept.
  */
 public final class ExactTagFilter implements Predicate<StoredMessage> {
-
-    private static final String ALL = "*";
 
     private final Set<String> tags;
 
@@ -24,14 +21,7 @@ public final class ExactTagFilter implements Predicate<StoredMessage> {
     }
 
     public static ExactTagFilter of(Filter filter) {
-        String expression = filter.expression().trim();
-        if (filter.kind() != Filter.Kind.TAG || expression.equals(ALL) || expression.isEmpty()) {
-            return new ExactTagFilter(Set.of());
-        }
-        return new ExactTagFilter(Arrays.stream(expression.split("\\|\\|"))
-                .map(String::trim)
-                .filter(tag -> !tag.isEmpty())
-                .collect(Collectors.toUnmodifiableSet()));
+        return new ExactTagFilter(Set.copyOf(FilterTags.of(filter)));
     }
 
     /** Returns the messages that match; the same list if there is nothing to compare. */

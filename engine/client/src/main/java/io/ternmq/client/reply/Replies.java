@@ -68,12 +68,12 @@ public final class Replies {
     /**
      * The dependencies.
      *
-     * @param presence registers this client with brokers, so that they can route replies to it
+     * @param registration registers this client with brokers, so that they can route replies to it
      * @param timeoutMs the timeout of a request to a broker
      */
     public record Parts(
             SendClient sender,
-            ClientRegistration presence,
+            ClientRegistration registration,
             Connections connections,
             RouteCache routes,
             EpochClock clock,
@@ -82,7 +82,7 @@ public final class Replies {
 
     public Replies(Parts parts) {
         this.sendClient = parts.sender();
-        this.registration = parts.presence();
+        this.registration = parts.registration();
         this.connections = parts.connections();
         this.routeCache = parts.routes();
         this.clock = parts.clock();

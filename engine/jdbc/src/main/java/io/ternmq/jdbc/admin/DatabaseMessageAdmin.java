@@ -8,7 +8,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.PageSize;
-import io.ternmq.jdbc.admin.LogSearch.Sought;
+import io.ternmq.jdbc.admin.LogSearch.Criterion;
 import java.util.List;
 import java.util.Objects;
 
@@ -54,7 +54,7 @@ record DatabaseMessageAdmin(AdminContext context, Resender resender) implements 
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
         Rejections.checkCount(countMax);
         return views(
-                context.search().newest(context.catalog().topic(topic).parts(), Sought.key(key), countMax),
+                context.search().newest(context.catalog().topic(topic).parts(), Criterion.key(key), countMax),
                 bodyBytesMax);
     }
 
@@ -68,8 +68,8 @@ record DatabaseMessageAdmin(AdminContext context, Resender resender) implements 
                 context.search()
                         .atOffsetId(topics, text)
                         .map(List::of)
-                        .orElseGet(() ->
-                                context.search().newest(ranges, Sought.id(text).or(Sought.key(text)), countMax)),
+                        .orElseGet(() -> context.search()
+                                .newest(ranges, Criterion.id(text).or(Criterion.key(text)), countMax)),
                 bodyBytesMax);
     }
 

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,10 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     private List<TopicView> views(List<TopicState> topics) {
+        return views(topics, topic -> topic.parts().size());
+    }
+
+    private List<TopicView> views(List<TopicState> topics, ToIntFunction<TopicState> partitions) {
         Map<String, List<TopicLag>> lags =
                 context
                         .progress()
@@ -80,7 +85,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
             views.add(new TopicView(
                     topic.name(),
                     TopicState.purpose(topic.name()),
-                    topic.parts().size(),
+                    partitions.applyAsInt(topic),
                     topic.messages(),
                     bytes.getOrDefault(topic.name(), 0L),
                     (double) minute.getOrDefault(topic.name(), 0L) / TrafficRates.MINUTE.toSeconds(),
@@ -168,23 +173,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
         store(name, partitions, attributes);
-        TopicView view = get(name);
         // Surplus partitions stay readable, but the result has the number that now accepts sends.
-        return new TopicView(
-                name,
-                view.purpose(),
-                partitions,
-                view.messages(),
-                view.bytes(),
-                view.sentPerSecond(),
-                view.sentLastHour(),
-                view.groups(),
-                view.waiting(),
-                view.type(),
-                false,
-                true,
-                true,
-                view.attributes());
+        return views(List.of(context.catalog().topic(name)), topic -> partitions)
+                .get(0);
     }
 
     @Override
@@ -252,8 +243,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         if (changesRetention && context.parts().dialect().version() >= 3) {
             context.sql().call(connection -> {
                 context.parts().expiry().changed(connection, topic.id());
-                context.parts().topics().refresh(connection, name);
-                return true;
+                return context.parts().topics().refresh(connection, name);
             });
         }
     }

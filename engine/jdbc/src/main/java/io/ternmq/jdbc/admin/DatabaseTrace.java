@@ -58,7 +58,7 @@ final class DatabaseTrace {
                 .flatMap(each -> each.parts().stream())
                 .toList();
         return context.search()
-                .find(ranges, LogSearch.Sought.id(message.row().id()), COPIES_MAX, found -> false)
+                .find(ranges, LogSearch.Criterion.id(message.row().id()), COPIES_MAX, found -> false)
                 .entries();
     }
 

@@ -43,23 +43,23 @@ record LogSearch(LogRows rows) {
      * @param condition selects the candidates in SQL
      * @param matches the exact test for a candidate
      */
-    record Sought(String condition, List<String> values, Predicate<LogEntry> matches) {
-        static Sought id(String id) {
-            return new Sought(
+    record Criterion(String condition, List<String> values, Predicate<LogEntry> matches) {
+        static Criterion id(String id) {
+            return new Criterion(
                     "id = ?",
                     List.of(NewMessage.idColumn(id)),
                     entry -> entry.row().id().equals(id));
         }
 
-        static Sought key(String key) {
+        static Criterion key(String key) {
             String literal = ESCAPED.splitAsStream(key)
                     .max(Comparator.comparingInt(String::length))
                     .orElse("");
-            return new Sought("position(? IN props) > 0", List.of(literal), entry -> entry.hasKey(key));
+            return new Criterion("position(? IN props) > 0", List.of(literal), entry -> entry.hasKey(key));
         }
 
-        Sought or(Sought other) {
-            return new Sought(
+        Criterion or(Criterion other) {
+            return new Criterion(
                     condition + " OR " + other.condition,
                     Merges.concat(values, other.values),
                     matches.or(other.matches));
@@ -70,12 +70,12 @@ record LogSearch(LogRows rows) {
      * The result of a search.
      *
      * @param entries newest first
-     * @param isCut whether the search reached its limit
+     * @param isTruncated whether the search reached its limit
      */
-    record Found(List<LogEntry> entries, boolean isCut) {}
+    record Found(List<LogEntry> entries, boolean isTruncated) {}
 
     /** Searches all partitions in rounds until enough messages are found. Returns at most {@code countMax} messages. */
-    Found find(List<LogRange> ranges, Sought sought, int countMax, Predicate<List<LogEntry>> isEnough) {
+    Found find(List<LogRange> ranges, Criterion criterion, int countMax, Predicate<List<LogEntry>> isEnough) {
         Map<LogRange, Long> ends = new LinkedHashMap<>();
         ranges.stream().filter(range -> range.count() > 0).forEach(range -> ends.put(range, range.end()));
         if (ends.size() > PARTITIONS_MAX) {
@@ -95,7 +95,7 @@ record LogSearch(LogRows rows) {
                 long to = end.getValue();
                 long from = Math.max(to - window, range.tableBegin(to - 1));
                 List<LogEntry> some = rows.entries(
-                        new LogRows.Window(range, from, to, sought.condition, sought.values),
+                        new LogRows.Window(range, from, to, criterion.condition, criterion.values),
                         true,
                         CANDIDATES_PER_STATEMENT,
                         null);
@@ -105,7 +105,7 @@ record LogSearch(LogRows rows) {
                                 : some.get(some.size() - 1).offset());
                 scanned += to - end.getValue();
                 candidates += some.size();
-                found = Stream.concat(found.stream(), some.stream().filter(sought.matches))
+                found = Stream.concat(found.stream(), some.stream().filter(criterion.matches))
                         .sorted(LogEntry.OLDEST_FIRST.reversed())
                         .limit(countMax)
                         .toList();
@@ -116,10 +116,10 @@ record LogSearch(LogRows rows) {
     }
 
     /** Like {@link #find}, but throws if nothing was found and older messages were not examined. */
-    List<LogEntry> newest(List<LogRange> ranges, Sought sought, int countMax) {
-        Found found = find(ranges, sought, countMax, entries -> false);
-        if (found.isCut && found.entries.isEmpty()) {
-            throw notAmongNewest(sought.values.get(0));
+    List<LogEntry> newest(List<LogRange> ranges, Criterion criterion, int countMax) {
+        Found found = find(ranges, criterion, countMax, entries -> false);
+        if (found.isTruncated && found.entries.isEmpty()) {
+            throw notAmongNewest(criterion.values.get(0));
         }
         return found.entries;
     }
@@ -137,14 +137,15 @@ record LogSearch(LogRows rows) {
                 entry -> !topic.is(TopicAdmin.Purpose.NORMAL) || entry.property(PropertyNames.RETRY_GROUP) == null;
         Found found = find(
                 topic.parts(),
-                Sought.id(id),
+                Criterion.id(id),
                 CANDIDATES_PER_STATEMENT,
                 entries -> entries.stream().anyMatch(isOriginal));
         return found.entries.stream()
                 .filter(isOriginal)
                 .findFirst()
                 .or(() -> found.entries.stream().findFirst())
-                .orElseThrow(() -> found.isCut ? notAmongNewest(id) : Rejections.unknownMessage(topic.name(), id));
+                .orElseThrow(
+                        () -> found.isTruncated ? notAmongNewest(id) : Rejections.unknownMessage(topic.name(), id));
     }
 
     Optional<LogEntry> atOffsetId(List<TopicState> topics, String id) {

@@ -27,7 +27,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (cursor, message) -> cursor.done(message.pos));
+        return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (cursor, message) -> cursor.ack(message.pos));
     }
 
     @Override
@@ -52,8 +52,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
         long dueMs = context.time().nowMs() + invisible.toMillis();
-        JdbcLeaseHandle handle =
-                new JdbcLeaseHandle(topic, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
+        JdbcLeaseHandle handle = new JdbcLeaseHandle(topic, old.cursor(), old.pos(), old.lease(), dueMs, old.attempt());
         LeasedMessage kept =
                 new LeasedMessage(lease.message(), context.time().instant().plus(invisible), handle);
         return settle(
@@ -67,8 +66,8 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     public CompletableFuture<Void> check(LeasedMessage lease) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         synchronized (topic) {
-            boolean isOurs = topic.owns(handle.progress());
-            if (isOurs ? handle.progress().held(handle.pos(), handle.lease()) == null : isExpired(handle)) {
+            boolean isOurs = topic.owns(handle.cursor());
+            if (isOurs ? handle.cursor().held(handle.pos(), handle.lease()) == null : isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             }
         }
@@ -80,13 +79,13 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         boolean mayFree;
         synchronized (topic) {
             // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
-            mayFree = lateAck.untilMs() != LateAcks.ACKED || handle.progress().isFull() || topic.hasOrderedReceive();
-            if (topic.owns(handle.progress())) {
-                UnackedMessage message = handle.progress().held(handle.pos(), handle.lease());
+            mayFree = lateAck.untilMs() != LateAcks.ACKED || handle.cursor().isFull() || topic.hasOrderedReceive();
+            if (topic.owns(handle.cursor())) {
+                UnackedMessage message = handle.cursor().held(handle.pos(), handle.lease());
                 if (message == null) {
                     return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
                 }
-                settlement.apply(handle.progress(), message);
+                settlement.apply(handle.cursor(), message);
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {
@@ -105,7 +104,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     }
 
     private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle handle, LateAcks.LateAck lateAck) {
-        int part = handle.progress().part();
+        int part = handle.cursor().part();
         return context.reading()
                 .run(
                         "acknowledging a message of '" + topic.topic() + "'",

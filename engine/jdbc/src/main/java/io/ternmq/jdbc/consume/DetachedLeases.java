@@ -71,13 +71,13 @@ public final class DetachedLeases {
         GroupTopic from = handle.from();
         long nowMs = engine.clock().nowMs();
         synchronized (from) {
-            handle.progress().detach(handle.pos(), handle.lease(), nowMs);
+            handle.cursor().detach(handle.pos(), handle.lease(), nowMs);
         }
         return new Id(
                 from.group().name(),
                 from.topic(),
                 from.group().id(),
-                handle.progress().part(),
+                handle.cursor().part(),
                 handle.pos(),
                 handle.attempt(),
                 nowMs,

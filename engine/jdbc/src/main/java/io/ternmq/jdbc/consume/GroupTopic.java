@@ -244,7 +244,7 @@ final class GroupTopic {
 
     /** @param isOurs false if another process has taken over the claim */
     synchronized void onCheckpointed(PartitionCursor.PendingCheckpoint checkpoint, boolean isOurs) {
-        PartitionCursor cursor = checkpoint.progress();
+        PartitionCursor cursor = checkpoint.cursor();
         cursor.onCheckpointed(checkpoint);
         lanes.onChange(false);
         if (!isOurs && owns(cursor)) {
@@ -253,7 +253,7 @@ final class GroupTopic {
     }
 
     synchronized void onCheckpointFailed(List<PartitionCursor.PendingCheckpoint> checkpoints) {
-        checkpoints.forEach(checkpoint -> checkpoint.progress().onCheckpointFailed());
+        checkpoints.forEach(checkpoint -> checkpoint.cursor().onCheckpointFailed());
     }
 
     // ---- receiving
@@ -307,17 +307,17 @@ final class GroupTopic {
      */
     private void prefetch() {
         boolean isLow = false;
-        boolean isNearMark = false;
+        boolean isNearLimit = false;
         synchronized (this) {
             for (OwnedPartition each : owned.values()) {
                 isLow |= each.cursor.prefetchOffset(OwnedPartition.READ_COUNT) >= 0;
-                isNearMark |= each.cursor.isNearLimit();
+                isNearLimit |= each.cursor.isNearLimit();
             }
         }
         if (isLow) {
             context.tail().wake();
         }
-        if (isNearMark) {
+        if (isNearLimit) {
             context.checkpointRequest().run();
         }
     }

@@ -52,12 +52,12 @@ final class LaneRouting {
         int routed = 0;
         long waitingBytes = 0;
         for (UnackedMessage each : window) {
-            if (cursor.open(each.pos) == null) {
+            if (cursor.unacked(each.pos) == null) {
                 continue;
             }
             Offer offer = offers.remove(each.pos);
             if (offer != null && offer.untilMs() == LateAcks.ACKED) {
-                cursor.done(each.pos);
+                cursor.ack(each.pos);
                 removed.add(offer);
                 continue;
             }
@@ -78,7 +78,7 @@ final class LaneRouting {
             }
         }
         offers.values().stream()
-                .filter(offer -> cursor.open(offer.pos()) == null)
+                .filter(offer -> cursor.unacked(offer.pos()) == null)
                 .forEach(removed::add);
         cursor.onRouted();
     }
@@ -95,9 +95,9 @@ final class LaneRouting {
         }
     }
 
-    private void decide(int part, UnackedMessage message, boolean hasRoom, boolean isFirstOfGroup) {
+    private void decide(int part, UnackedMessage message, boolean hasCapacity, boolean isFirstOfGroup) {
         Boolean isOrdered = open.get(message.lane);
-        if (isOrdered == null || !hasRoom) {
+        if (isOrdered == null || !hasCapacity) {
             message.route = Route.BASE;
             return;
         }

@@ -60,12 +60,12 @@ final class MessageLookups {
 
     private void lookedUp(
             PartitionCursor cursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
-        UnackedMessage message = cursor.open(pos);
+        UnackedMessage message = cursor.unacked(pos);
         if (message == null) {
             return;
         }
         if (row == null || (message.isForeign && lateAck != null && lateAck.untilMs() == LateAcks.ACKED)) {
-            cursor.done(pos); // deleted by retention, or acknowledged by another process
+            cursor.ack(pos); // deleted by retention, or acknowledged by another process
             return;
         }
         cursor.load(message, row);

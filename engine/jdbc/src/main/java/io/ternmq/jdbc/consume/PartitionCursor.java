@@ -73,7 +73,7 @@ final class PartitionCursor {
     private boolean needsRouting;
     private boolean mayHoldUnfiltered;
 
-    record PendingCheckpoint(PartitionCursor progress, ClaimCheckpoint checkpoint, long next) {}
+    record PendingCheckpoint(PartitionCursor cursor, ClaimCheckpoint checkpoint, long next) {}
 
     /**
      * A delivered message.
@@ -126,7 +126,7 @@ final class PartitionCursor {
         return part;
     }
 
-    long done() {
+    long committed() {
         return committed;
     }
 
@@ -404,7 +404,7 @@ final class PartitionCursor {
         return message != null && message.lease == lease ? message : null;
     }
 
-    void done(long pos) {
+    void ack(long pos) {
         unacked.remove(pos);
         updateCommitted();
         isChanged = true;
@@ -451,7 +451,7 @@ final class PartitionCursor {
     }
 
     @Nullable
-    UnackedMessage open(long pos) {
+    UnackedMessage unacked(long pos) {
         return unacked.get(pos);
     }
 
@@ -499,7 +499,7 @@ final class PartitionCursor {
             return;
         }
         if (ack.untilMs() == LateAcks.ACKED) {
-            done(pos);
+            ack(pos);
         } else if (ack.attempt() >= message.attempts
                 && ack.untilMs() > message.detachedMs
                 && ack.untilMs() != message.dueMs) {

@@ -68,18 +68,20 @@ final class PartitionLimits {
         long first = tally.first();
         long counted = tally.end();
         long bytes = tally.bytes();
-        for (boolean mayGoOn = true; counted < end && mayGoOn; mayGoOn = hasTime.getAsBoolean()) {
+        for (boolean mayContinue = true; counted < end && mayContinue; mayContinue = hasTime.getAsBoolean()) {
             long to = Math.min(Math.min(end, counted + ROWS), part.endOf(part.spanOf(counted)));
             String sum = "SELECT coalesce(sum(" + BYTES + "), 0)" + from(part, counted);
             bytes += dialect.number(connection, sum, part.id(), counted, to).orElseThrow();
             counted = to;
         }
-        for (boolean mayGoOn = true; mayGoOn && (first < from || bytes > bytesMax); mayGoOn &= hasTime.getAsBoolean()) {
+        for (boolean mayContinue = true;
+                mayContinue && (first < from || bytes > bytesMax);
+                mayContinue &= hasTime.getAsBoolean()) {
             List<Value> sizes = read(connection, part, BYTES, first, counted, ROWS);
-            mayGoOn = !sizes.isEmpty();
+            mayContinue = !sizes.isEmpty();
             for (Value size : sizes) {
-                mayGoOn &= size.offset() < from || bytes - size.value() >= bytesMax;
-                if (mayGoOn) {
+                mayContinue &= size.offset() < from || bytes - size.value() >= bytesMax;
+                if (mayContinue) {
                     bytes -= size.value();
                     first = size.offset() + 1;
                 }

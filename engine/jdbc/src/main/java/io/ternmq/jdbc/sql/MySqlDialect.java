@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -13,11 +12,12 @@ import java.util.stream.Collectors;
 
 /**
  * The dialect for MariaDB and MySQL. Statements that lock rows access them by primary key only. InnoDB locks every row
- * that it scans, so a scan would block on the uncommitted rows of the application's transactions.
+ * that it scans, so a scan would block on the uncommitted rows of the application's transactions. The subclasses differ
+ * in how they write to the log.
  */
-public final class MySqlDialect implements Dialect {
+public abstract sealed class MySqlDialect implements Dialect permits MySqlProcedures, MySqlStatementStrings {
 
-    static final String NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+    private static final String NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
 
     /** The precision of a process's estimate of the database's clock. */
     static final int CLOCK_SLACK_MS = 500;
@@ -27,14 +27,16 @@ public final class MySqlDialect implements Dialect {
 
     private final String prefix;
     private final int version;
-    private final MySqlLogWriter writer;
     private final PacketLimit packet = new PacketLimit();
 
-    /** @param version 2 or higher has stored procedures */
-    public MySqlDialect(String prefix, int version) {
+    MySqlDialect(String prefix, int version) {
         this.prefix = prefix;
         this.version = version;
-        this.writer = version > 1 ? new MySqlProcedures(this) : new MySqlStatementStrings(this::sql);
+    }
+
+    /** @param version 2 or higher has stored procedures */
+    public static Dialect of(String prefix, int version) {
+        return version > 1 ? new MySqlProcedures(prefix, version) : new MySqlStatementStrings(prefix);
     }
 
     @Override
@@ -81,17 +83,6 @@ public final class MySqlDialect implements Dialect {
     @Override
     public void begin(Connection connection) throws SQLException {
         packet.set(number(connection, "SELECT @@max_allowed_packet").orElseThrow());
-        writer.begin(connection);
-    }
-
-    @Override
-    public void end(Connection connection) throws SQLException {
-        writer.end(connection);
-    }
-
-    @Override
-    public void afterFailure(Connection connection) throws SQLException {
-        writer.afterFailure(connection);
     }
 
     @Override
@@ -108,17 +99,6 @@ public final class MySqlDialect implements Dialect {
     public void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
         MySqlKeyedDelete.run(connection, sql(table), key, sql(condition));
-    }
-
-    @Override
-    public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
-            throws SQLException {
-        return writer.append(connection, log, messages);
-    }
-
-    @Override
-    public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        return writer.move(connection, log, messages);
     }
 
     @Override

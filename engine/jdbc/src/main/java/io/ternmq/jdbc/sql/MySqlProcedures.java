@@ -15,15 +15,19 @@ import java.util.function.ToIntFunction;
 
 /**
  * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
- * commits or rolls back before it responds, so a stalled process holds no lock. Immutable.
+ * commits or rolls back before it responds, so a stalled process holds no lock.
  *
  * <p>Stored functions would need the {@code SUPER} privilege, and {@code allowMultiQueries} makes SQL injection more
  * dangerous.
  */
-record MySqlProcedures(Statements statements) implements MySqlLogWriter {
+final class MySqlProcedures extends MySqlDialect {
 
     private static final int NUMBER_DIGITS = 10;
     private static final int OFFSET_DIGITS = 20;
+
+    MySqlProcedures(String prefix, int version) {
+        super(prefix, version);
+    }
 
     /** The partitions of a batch in ascending order, which is the order in which every process locks them. */
     private static final class Partitions {
@@ -99,8 +103,7 @@ record MySqlProcedures(Statements statements) implements MySqlLogWriter {
         }
         String procedure = messages.get(0).sent() == null ? "append" : "append_unique";
         Object[] arguments = {log, partitions.argument(), json.append(']').toString(), data.toByteArray()};
-        return statements
-                .query(connection, call(procedure, log), partitions::positions, arguments)
+        return query(connection, call(procedure, log), partitions::positions, arguments)
                 .get(0);
     }
 
@@ -111,13 +114,12 @@ record MySqlProcedures(Statements statements) implements MySqlLogWriter {
         for (DueMessage each : messages) {
             partitions.add(json, each.part()).append(',').append(each.seq()).append(']');
         }
-        Object[] arguments = {log, partitions.argument(), json.append(']').toString(), MySqlDialect.CLOCK_SLACK_MS};
-        return statements
-                .query(connection, call("move", log), row -> row.getInt(1), arguments)
+        Object[] arguments = {log, partitions.argument(), json.append(']').toString(), CLOCK_SLACK_MS};
+        return query(connection, call("move", log), row -> row.getInt(1), arguments)
                 .get(0);
     }
 
     private static String call(String procedure, long log) {
-        return "CALL tern_" + procedure + '_' + log % Dialect.LOG_TABLES + "(?, ?, ?, ?)";
+        return "CALL tern_" + procedure + '_' + log % LOG_TABLES + "(?, ?, ?, ?)";
     }
 }

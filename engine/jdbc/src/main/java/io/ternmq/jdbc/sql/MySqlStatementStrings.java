@@ -14,14 +14,13 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
  * Writes to the log of a version 1 schema that has not been upgraded yet. Each transaction is one multi-statement string, so the
- * connection needs {@code allowMultiQueries}. Immutable.
+ * connection needs {@code allowMultiQueries}.
  */
-record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWriter {
+final class MySqlStatementStrings extends MySqlDialect {
 
     /**
      * The SQL mode that makes a null in a NOT NULL column an error. A multi-statement string aborts its transaction by
@@ -29,8 +28,13 @@ record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWrite
      */
     private static final String STRICT = "STRICT_TRANS_TABLES";
 
+    MySqlStatementStrings(String prefix) {
+        super(prefix, 1);
+    }
+
     @Override
     public void begin(Connection connection) throws SQLException {
+        super.begin(connection);
         try (Statement statement = connection.createStatement()) {
             statement.execute("SELECT 1; SELECT 2");
         } catch (SQLException e) {
@@ -80,7 +84,7 @@ record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWrite
         }
         String text = "BEGIN; " + lock(counts, log, "") + insertInto(log) + "VALUES " + rows + "; COMMIT; SELECT @t, "
                 + join(counts.keySet(), ", ", part -> "@n" + part);
-        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text))) {
+        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             int index = 1;
             for (PartitionMessage each : messages) {
                 statement.setString(index++, each.message().id());
@@ -168,7 +172,7 @@ record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWrite
         String text =
                 "BEGIN; SET @c = NULL; SELECT name INTO @c FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED; "
                         + "SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY) WHERE @c IS NOT NULL AND half IS NULL"
-                        + " AND due <= $now + " + MySqlDialect.CLOCK_SLACK_MS + " AND seq IN (" + seqs
+                        + " AND due <= $now + " + CLOCK_SLACK_MS + " AND seq IN (" + seqs
                         + ") FOR UPDATE SKIP LOCKED; "
                         + "SET @m = IF(@c IS NULL OR @w <> " + messages.size() + ", NULL, 0); "
                         + lock(counts, log, " + @m") + insertInto(log)
@@ -178,7 +182,7 @@ record MySqlStatementStrings(UnaryOperator<String> sql) implements MySqlLogWrite
                         + " w.props, w.body FROM tern_waiting w WHERE w.seq IN (" + seqs + "); "
                         + join(messages, "", each -> "DELETE FROM tern_waiting WHERE seq = " + each.seq() + "; ")
                         + "COMMIT";
-        try (PreparedStatement statement = connection.prepareStatement(sql.apply(text))) {
+        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             finish(statement);
             return messages.size();
         } catch (SQLException e) {

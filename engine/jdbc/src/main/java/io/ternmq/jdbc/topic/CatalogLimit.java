@@ -28,7 +28,7 @@ enum CatalogLimit {
     }
 
     /** @throws InvalidRequestException if adding this many would exceed the limit */
-    void requireRoom(Connection connection, Dialect dialect, int added) throws SQLException {
+    void requireCapacity(Connection connection, Dialect dialect, int added) throws SQLException {
         long total = added
                 + dialect.number(connection, "SELECT count(*) FROM " + table).orElseThrow();
         if (total > max) {

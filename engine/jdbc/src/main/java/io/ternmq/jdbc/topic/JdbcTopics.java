@@ -159,7 +159,7 @@ public final class JdbcTopics {
         if (existing == null || existing.parts().size() < count) {
             if (isLimited) {
                 int added = existing == null ? count : count - existing.parts().size();
-                CatalogLimit.PARTITIONS.requireRoom(connection, dialect, added);
+                CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, added);
             }
             insert(connection, name, count);
         }
@@ -285,7 +285,7 @@ public final class JdbcTopics {
             Group found = loadGroup(connection, name);
             if (found == null) {
                 if (isLimited) {
-                    CatalogLimit.GROUPS.requireRoom(connection, dialect, 1);
+                    CatalogLimit.GROUPS.requireCapacity(connection, dialect, 1);
                 }
                 dialect.insertIfAbsent(
                         connection, "INSERT INTO tern_grp (name, attempts) VALUES (?, ?)", name, 1 + RETRIES);

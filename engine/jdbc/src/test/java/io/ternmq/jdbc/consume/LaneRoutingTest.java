@@ -47,7 +47,7 @@ class LaneRoutingTest {
         }
         cursor = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 0, 0, ""), 0, MESSAGES, nowMs);
 
-        for (int step = 0; step < 20_000 && cursor.done() < MESSAGES; step++) {
+        for (int step = 0; step < 20_000 && cursor.committed() < MESSAGES; step++) {
             nowMs += 100;
             switch (random.nextInt(12)) {
                 case 0 -> isOpen = !isOpen;
@@ -59,7 +59,7 @@ class LaneRoutingTest {
             }
         }
 
-        assertThat(cursor.done()).isEqualTo(MESSAGES);
+        assertThat(cursor.committed()).isEqualTo(MESSAGES);
         assertThat(byOrderingGroup(handled)).isEqualTo(byOrderingGroup(log));
     }
 
@@ -104,10 +104,10 @@ class LaneRoutingTest {
         boolean fails = random.nextInt(4) == 0;
         for (PartitionCursor.Delivery each : batch) {
             if (fails) {
-                cursor.release(cursor.open(each.row().pos()), nowMs + 500, each.attempt());
+                cursor.release(cursor.unacked(each.row().pos()), nowMs + 500, each.attempt());
             } else {
                 handled.add(each.row());
-                cursor.done(each.row().pos());
+                cursor.ack(each.row().pos());
             }
         }
     }

@@ -38,11 +38,11 @@ class PartitionCursorTest {
         PartitionCursor partitionCursor = noted(4);
         List<PartitionCursor.Delivery> taken =
                 partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false);
-        partitionCursor.done(taken.get(1).row().pos());
-        partitionCursor.done(taken.get(2).row().pos());
-        assertThat(partitionCursor.done()).isZero();
-        partitionCursor.done(taken.get(0).row().pos());
-        assertThat(partitionCursor.done()).isEqualTo(3);
+        partitionCursor.ack(taken.get(1).row().pos());
+        partitionCursor.ack(taken.get(2).row().pos());
+        assertThat(partitionCursor.committed()).isZero();
+        partitionCursor.ack(taken.get(0).row().pos());
+        assertThat(partitionCursor.committed()).isEqualTo(3);
     }
 
     @Test
@@ -65,7 +65,7 @@ class PartitionCursorTest {
         PartitionCursor partitionCursor = noted(3);
         assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, false)))
                 .containsExactly(2L);
-        assertThat(partitionCursor.done()).isEqualTo(2);
+        assertThat(partitionCursor.committed()).isEqualTo(2);
     }
 
     @Test
@@ -77,9 +77,9 @@ class PartitionCursorTest {
         assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)))
                 .containsExactly(2L, 4L);
 
-        partitionCursor.release(partitionCursor.open(0), nowMs + 1_000, 1);
-        partitionCursor.release(partitionCursor.open(1), 0, 0);
-        partitionCursor.release(partitionCursor.open(3), 0, 0);
+        partitionCursor.release(partitionCursor.unacked(0), nowMs + 1_000, 1);
+        partitionCursor.release(partitionCursor.unacked(1), 0, 0);
+        partitionCursor.release(partitionCursor.unacked(3), 0, 0);
         assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true))
                 .isEmpty();
         nowMs += 1_000;
@@ -95,7 +95,7 @@ class PartitionCursorTest {
         crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false);
 
         PartitionCursor next = new PartitionCursor(last, 0, 6, nowMs);
-        assertThat(next.done()).isZero();
+        assertThat(next.committed()).isZero();
         assertThat(next.missing(nowMs, 10, false)).isEmpty();
         assertThat(next.prefetchOffset(100)).isEqualTo(6);
         assertThat(next.missing(nowMs + LEASE_MS, 10, false)).hasSize(6);
@@ -111,14 +111,14 @@ class PartitionCursorTest {
 
         assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, false)))
                 .containsExactly(1L);
-        assertThat(next.done()).isOne();
+        assertThat(next.committed()).isOne();
     }
 
     @Test
     void aRetryIsDueAlthoughALaterMessageOfItsOrderingGroupWaits() {
         PartitionCursor cursor = noted("a", "a");
         cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, true);
-        cursor.release(cursor.open(0), nowMs + 50, 1);
+        cursor.release(cursor.unacked(0), nowMs + 50, 1);
 
         assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, true))
                 .isEmpty();
@@ -176,21 +176,21 @@ class PartitionCursorTest {
             for (PartitionCursor.Delivery each :
                     partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, false)) {
                 assertThat(each.row().pos()).isLessThan(storedMark);
-                partitionCursor.done(each.row().pos());
+                partitionCursor.ack(each.row().pos());
             }
         }
-        assertThat(partitionCursor.done()).isPositive();
+        assertThat(partitionCursor.committed()).isPositive();
     }
 
     @Test
     void whoIsGivenAPartitionGoesOnAtOnce() {
         PartitionCursor giving = noted(6);
         List<PartitionCursor.Delivery> taken = giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, false);
-        giving.done(taken.get(0).row().pos());
-        giving.done(taken.get(2).row().pos());
+        giving.ack(taken.get(0).row().pos());
+        giving.ack(taken.get(2).row().pos());
 
         PartitionCursor next = new PartitionCursor(giving.finalCheckpoint().checkpoint(), 0, 6, nowMs);
-        assertThat(next.done()).isEqualTo(1);
+        assertThat(next.committed()).isEqualTo(1);
         assertThat(next.prefetchOffset(100)).isEqualTo(3);
         assertThat(next.missing(nowMs, 10, false)).isEmpty();
         assertThat(next.missing(nowMs + LEASE_MS, 10, false))
@@ -202,7 +202,7 @@ class PartitionCursorTest {
     void aFailoverThatLostCommitsPutsItAtTheEnd() {
         PartitionCursor next =
                 new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 90, 400, "95/60000 90+2@5*1"), 0, 50, nowMs);
-        assertThat(next.done()).isEqualTo(50);
+        assertThat(next.committed()).isEqualTo(50);
         assertThat(next.prefetchOffset(100)).isEqualTo(50);
     }
 

@@ -8,7 +8,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.http.metrics.ProcessMetrics;
-import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
@@ -83,9 +83,9 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
      *
      * @throws RuntimeException if the database is unreachable, or its schema is outdated
      */
-    public DatabaseBackend(Engine engine, Options options) {
+    public DatabaseBackend(JdbcEngine engine, Options options) {
         this.engine = engine;
-        this.state = JdbcProvider.state(engine);
+        this.state = engine.state();
         this.clock = engine.clock()::millis;
         var leaseTexts = new SignedLeases(sharedSecret(state, "lease-key"));
         this.sessionSecret = sharedSecret(state, "session-key");
@@ -102,7 +102,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                 new ProcessMetrics(options.directory),
                 history);
         this.memory = options.budget.openForNode(clock);
-        this.members = new HttpMembers(engine, JdbcProvider.detachedLeases(engine), memory, clock);
+        this.members = new HttpMembers(engine, memory, clock);
         this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, accounts.authentication());
         if (history != null) {
             every(History.EVERY_MS, () -> history.sampleRates(engine.serverAdmin()));

@@ -9,7 +9,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.http.messaging.HttpMessaging;
-import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.topic.Group;
@@ -58,13 +58,13 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     private final AdminThreads threads = new AdminThreads("tern-receive");
 
     DatabaseMessaging(
-            Engine engine,
+            JdbcEngine engine,
             SignedLeases texts,
             HttpMembers members,
             DatabaseSettings settings,
             Authenticator authenticator) {
         this.engine = engine;
-        this.leases = JdbcProvider.detachedLeases(engine);
+        this.leases = engine.detachedLeases();
         this.sends = new DatabaseSends(engine, leases.catalog());
         this.texts = texts;
         this.members = members;
@@ -100,7 +100,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         CompletableFuture<Taken> taken = group(take)
                 .thenCompose(group -> members.with(
-                        terms(take, group),
+                        key(take, group),
                         member -> lease(member, take, cancelled)
                                 .thenCompose(leased -> deliver(member, leased, login, group, take, cancelled))));
         EngineFailures.respond(taken, caller, callback);
@@ -119,7 +119,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                 })
                 .thenCompose(found -> found.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> {
-                            members.requireRoom();
+                            members.requireCapacity();
                             return leases.catalog().getOrCreateGroupWithinLimit(take.group());
                         }))
                 .thenApply(group -> {
@@ -132,10 +132,10 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                 });
     }
 
-    private static HttpMembers.Terms terms(Take take, Group group) {
+    private static HttpMembers.Key key(Take take, Group group) {
         TopicSubscription wanted = take.subscription();
         Filter filter = new Filter(wanted.isByTag() ? Filter.Kind.TAG : Filter.Kind.SQL, wanted.expression());
-        return new HttpMembers.Terms(take.group(), wanted.topic(), filter, group.isOrdered(), group.id());
+        return new HttpMembers.Key(take.group(), wanted.topic(), filter, group.isOrdered(), group.id());
     }
 
     private static CompletableFuture<List<LeasedMessage>> lease(

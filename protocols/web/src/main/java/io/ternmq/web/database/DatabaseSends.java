@@ -6,9 +6,8 @@ import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.jdbc.topic.JdbcNames;
@@ -36,12 +35,12 @@ final class DatabaseSends {
     /** The maximum number of topics whose round-robin position is kept. */
     private static final int TURNS_MAX = 4_096;
 
-    private final Engine engine;
+    private final JdbcEngine engine;
     private final JdbcTopics catalog;
     private final MessageIds ids;
     private final Map<String, QueueSelector> selectors = new ConcurrentHashMap<>();
 
-    DatabaseSends(Engine engine, JdbcTopics catalog) {
+    DatabaseSends(JdbcEngine engine, JdbcTopics catalog) {
         this.engine = engine;
         this.catalog = catalog;
         this.ids = new MessageIds(engine.clock());
@@ -91,7 +90,7 @@ final class DatabaseSends {
                     ErrorCode.ILLEGAL,
                     "partition: " + send.partition() + " (expected: 0.." + (partitions.size() - 1) + ")");
         }
-        Partition target = JdbcProvider.target(engine, partitions.get(send.partition()), first);
+        Partition target = engine.target(partitions.get(send.partition()), first);
         if (target.id() != send.partition()) {
             throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(send.partition(), target.id()));
         }

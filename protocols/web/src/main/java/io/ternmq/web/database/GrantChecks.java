@@ -27,65 +27,67 @@ final class GrantChecks {
     private GrantChecks() {}
 
     /** Executes the call if the principal is authorized, and filters the result by its view rights. */
-    static @Nullable Object invoke(Principal who, AdminCall call, AdminAreas target) {
+    static @Nullable Object invoke(Principal principal, AdminCall call, AdminAreas target) {
         if (call.operation().requiredRole() != Role.APPLICATION) {
             return call.applyTo(target);
         }
-        check(who, call);
-        if (who.mayRead()) {
+        check(principal, call);
+        if (principal.mayRead()) {
             return call.applyTo(target);
         }
         return switch (call.operation().name()) {
-            case "topics.list" -> visible(call, target, (TopicView topic) -> who.mayViewTopic(topic.name()));
+            case "topics.list" -> visible(call, target, (TopicView topic) -> principal.mayViewTopic(topic.name()));
             case "groups.list" ->
-                visible(call, target, (GroupView group) -> who.mayViewGroup(group.name()))
-                        .map(group -> visiblePart(who, group));
+                visible(call, target, (GroupView group) -> principal.mayViewGroup(group.name()))
+                        .map(group -> visiblePart(principal, group));
             case "groups.lanes" ->
                 target.groups().lanes(name(call)).stream()
-                        .filter(lane -> who.mayViewTopic(lane.topic()))
+                        .filter(lane -> principal.mayViewTopic(lane.topic()))
                         .toList();
             case "deadLetters.summaries" ->
                 target.deadLetters().summaries().stream()
-                        .filter(summary -> who.mayViewTopic(Names.deadLetterTopic(summary.group())))
+                        .filter(summary -> principal.mayViewTopic(Names.deadLetterTopic(summary.group())))
                         .toList();
             default -> {
                 Object result = call.applyTo(target);
-                yield result instanceof GroupView group ? visiblePart(who, group) : result;
+                yield result instanceof GroupView group ? visiblePart(principal, group) : result;
             }
         };
     }
 
-    private static void check(Principal who, AdminCall call) {
+    private static void check(Principal principal, AdminCall call) {
         Object first = call.arguments().isEmpty() ? null : call.arguments().get(0);
         switch (call.operation().name()) {
-            case "topics.list", "groups.list", "deadLetters.summaries" -> who.requireList();
-            case "topics.get", "topics.partitions", "topics.settings" -> who.requireViewTopic(name(call));
-            case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" -> who.requireViewGroup(name(call));
+            case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
+            case "topics.get", "topics.partitions", "topics.settings" -> principal.requireViewTopic(name(call));
+            case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->
+                principal.requireViewGroup(name(call));
             case "topics.create", "topics.put", "topics.update", "topics.delete", "topics.remove", "topics.replace" ->
-                who.requireManageTopic(name(call));
-            case "groups.put", "groups.delete", "groups.remove", "groups.replace" -> who.requireManageGroup(name(call));
-            case "messages.browse", "messages.get", "messages.byKey" -> who.requireBrowse(name(call));
+                principal.requireManageTopic(name(call));
+            case "groups.put", "groups.delete", "groups.remove", "groups.replace" ->
+                principal.requireManageGroup(name(call));
+            case "messages.browse", "messages.get", "messages.byKey" -> principal.requireBrowse(name(call));
             case "deadLetters.list", "deadLetters.search", "deadLetters.get" -> {
                 if (first == null) {
-                    who.requireRead();
+                    principal.requireRead();
                 } else {
-                    who.requireBrowse(Names.deadLetterTopic(name(call)));
+                    principal.requireBrowse(Names.deadLetterTopic(name(call)));
                 }
             }
             case "offsets.preview", "offsets.reset", "offsets.forceReset" -> {
-                who.requireViewGroup(name(call));
-                who.requireViewTopic(((OffsetAdmin.Target)
+                principal.requireViewGroup(name(call));
+                principal.requireViewTopic(((OffsetAdmin.Target)
                                 Objects.requireNonNull(call.arguments().get(1)))
                         .topic());
                 if (!call.operation().isRead()) {
-                    who.requireManageGroup(name(call));
+                    principal.requireManageGroup(name(call));
                 }
             }
             default -> {
                 if (call.operation().isRead()) {
-                    who.requireRead();
+                    principal.requireRead();
                 } else {
-                    who.requireOperator();
+                    principal.requireOperator();
                 }
             }
         }
@@ -114,9 +116,9 @@ final class GrantChecks {
                 (Page.Request) Objects.requireNonNull(call.arguments().get(2)));
     }
 
-    private static GroupView visiblePart(Principal who, GroupView group) {
+    private static GroupView visiblePart(Principal principal, GroupView group) {
         List<GroupView.TopicProgress> topics = group.topics().stream()
-                .filter(topic -> who.mayViewTopic(topic.topic()))
+                .filter(topic -> principal.mayViewTopic(topic.topic()))
                 .toList();
         return new GroupView(
                 group.name(),

@@ -2,9 +2,9 @@ package io.ternmq.web.database;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
-import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -35,14 +35,13 @@ final class HttpMembers implements AutoCloseable {
     /** The memory of a membership without its messages. */
     private static final long MEMBER_BYTES = 16 * 1024;
 
-    private final Engine engine;
-    private final DetachedLeases leases;
+    private final JdbcEngine engine;
     private final MemoryAccount memory;
     private final EpochClock clock;
-    private final Map<Terms, Membership> joined = new HashMap<>();
+    private final Map<Key, Membership> joined = new HashMap<>();
 
     /** @param groupId distinguishes the group from a deleted one of the same name */
-    record Terms(String group, String topic, Filter filter, boolean ordered, int groupId) {}
+    record Key(String group, String topic, Filter filter, boolean ordered, int groupId) {}
 
     /** Its mutable fields are guarded by the enclosing object. */
     private static final class Membership {
@@ -57,21 +56,21 @@ final class HttpMembers implements AutoCloseable {
         }
     }
 
-    HttpMembers(Engine engine, DetachedLeases leases, MemoryAccount memory, EpochClock clock) {
+    HttpMembers(JdbcEngine engine, MemoryAccount memory, EpochClock clock) {
         this.engine = engine;
-        this.leases = leases;
+
         this.memory = memory;
         this.clock = clock;
     }
 
     /** Runs a receive as a member of the group. */
-    <T> CompletableFuture<T> with(Terms terms, Function<GroupMember, CompletableFuture<T>> receive) {
-        Membership membership = enter(terms);
-        return membership.member.thenCompose(receive).whenComplete((result, failure) -> exit(terms, membership));
+    <T> CompletableFuture<T> with(Key key, Function<GroupMember, CompletableFuture<T>> receive) {
+        Membership membership = enter(key);
+        return membership.member.thenCompose(receive).whenComplete((result, failure) -> exit(key, membership));
     }
 
     /** Throws {@link RejectedException} if this server cannot join another group now. */
-    synchronized void requireRoom() {
+    synchronized void requireCapacity() {
         if (joined.size() >= COUNT_MAX) {
             throw new RejectedException(
                     ErrorCode.BUSY,
@@ -82,33 +81,33 @@ final class HttpMembers implements AutoCloseable {
         }
     }
 
-    private synchronized Membership enter(Terms terms) {
-        Membership membership = joined.get(terms);
+    private synchronized Membership enter(Key key) {
+        Membership membership = joined.get(key);
         if (membership == null) {
-            membership = join(terms);
+            membership = join(key);
         }
         membership.receives++;
         return membership;
     }
 
-    private Membership join(Terms terms) {
+    private Membership join(Key key) {
         // A group's members must use the same filter, so an idle membership with another filter is closed.
         Map.copyOf(joined).forEach((other, membership) -> {
-            if (other.group.equals(terms.group) && other.topic.equals(terms.topic) && membership.receives == 0) {
+            if (other.group.equals(key.group) && other.topic.equals(key.topic) && membership.receives == 0) {
                 leave(other, membership);
             }
         });
-        requireRoom();
+        requireCapacity();
         Membership membership = new Membership(memory.newCharge(MemoryUse.DELIVERIES));
         if (!membership.charge.tryAdd(MEMBER_BYTES)) {
             throw RejectedException.overBudget(memory, MemoryUse.DELIVERIES);
         }
-        joined.put(terms, membership);
+        joined.put(key, membership);
         var options = new MemberOptions(
-                terms.group,
+                key.group,
                 MemberOptions.Mode.LEASED,
-                Map.of(terms.topic, terms.filter),
-                terms.ordered,
+                Map.of(key.topic, key.filter),
+                key.ordered,
                 Optional.empty(),
                 StartAt.EARLIEST);
         var unused = engine.join(options, () -> {}).whenComplete((member, failure) -> {
@@ -119,11 +118,11 @@ final class HttpMembers implements AutoCloseable {
         return membership;
     }
 
-    private synchronized void exit(Terms terms, Membership membership) {
+    private synchronized void exit(Key key, Membership membership) {
         membership.receives--;
         membership.usedMs = clock.time();
         if (membership.member.isCompletedExceptionally()) {
-            leave(terms, membership);
+            leave(key, membership);
         }
     }
 
@@ -132,11 +131,12 @@ final class HttpMembers implements AutoCloseable {
      * block.
      */
     synchronized void maintain() {
-        Map.copyOf(joined).forEach((terms, membership) -> {
+        Map.copyOf(joined).forEach((key, membership) -> {
             if (!membership.isSyncing && membership.member.isDone()) {
                 membership.isSyncing = true;
-                var unused = leases.sync(terms.group, terms.topic)
-                        .whenComplete((held, failure) -> synced(terms, membership, held));
+                var unused = engine.detachedLeases()
+                        .sync(key.group, key.topic)
+                        .whenComplete((held, failure) -> synced(key, membership, held));
             }
         });
         if (joined.size() > 1 && !memory.hasCapacity(MemoryUse.DELIVERIES, MEMBER_BYTES)) {
@@ -148,9 +148,9 @@ final class HttpMembers implements AutoCloseable {
     }
 
     /** @param held null if the database is unreachable */
-    private synchronized void synced(Terms terms, Membership membership, DetachedLeases.@Nullable Held held) {
+    private synchronized void synced(Key key, Membership membership, DetachedLeases.@Nullable Held held) {
         membership.isSyncing = false;
-        if (held == null || joined.get(terms) != membership || membership.member.isCompletedExceptionally()) {
+        if (held == null || joined.get(key) != membership || membership.member.isCompletedExceptionally()) {
             return;
         }
         membership.charge.resize(MEMBER_BYTES + held.bytes());
@@ -158,12 +158,12 @@ final class HttpMembers implements AutoCloseable {
         boolean isNeeded =
                 held.hasOpenLeases() && membership.member.join().members().size() == 1;
         if (membership.receives == 0 && clock.time() - membership.usedMs >= IDLE_MS_MAX && !isNeeded) {
-            leave(terms, membership);
+            leave(key, membership);
         }
     }
 
-    private void leave(Terms terms, Membership membership) {
-        if (joined.remove(terms, membership)) {
+    private void leave(Key key, Membership membership) {
+        if (joined.remove(key, membership)) {
             membership.charge.resize(0);
             var unused = membership.member.thenAccept(GroupMember::close);
         }
