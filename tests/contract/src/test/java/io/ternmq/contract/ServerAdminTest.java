@@ -396,9 +396,10 @@ class ServerAdminTest {
         DeadLetter dead = admin.deadLetters().redrive(group, lease.message().id(), Edit.NONE);
         assertThat(dead.message().properties()).containsKey("CORRELATION_ID");
         assertThat(receive(group).message().text()).isEqualTo("late");
-        assertThat(admin.messages().get(topic, lease.message().id()).properties())
+        eventually(() -> assertThat(
+                        admin.messages().get(topic, lease.message().id()).properties())
                 .containsKey("REDRIVEN_FROM")
-                .doesNotContainKey("CORRELATION_ID");
+                .doesNotContainKey("CORRELATION_ID"));
     }
 
     @OnEachEngine
