@@ -1,13 +1,13 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
+import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.schema.Schema;
 import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
-import io.ternmq.runtime.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;

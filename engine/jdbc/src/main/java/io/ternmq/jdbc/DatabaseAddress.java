@@ -1,7 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.runtime.DaemonThreads;
+import io.ternmq.engine.DaemonThreads;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.sql.Connection;

@@ -3,7 +3,6 @@ package io.ternmq.engine;
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.ternmq.jdbc.sql;
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.TernMQException;
-import io.ternmq.runtime.DaemonThreads;
+import io.ternmq.engine.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.ternmq.Lag;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
-import io.ternmq.runtime.DaemonThreads;
+import io.ternmq.engine.DaemonThreads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;

@@ -1,6 +1,6 @@
 package io.ternmq.runtime.consume;
 
-import io.ternmq.runtime.DaemonThreads;
+import io.ternmq.engine.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;

@@ -2,11 +2,11 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.ClosedException;
 import io.ternmq.LeaseLostException;
+import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
-import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

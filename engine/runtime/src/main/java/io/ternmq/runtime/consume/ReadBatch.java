@@ -2,10 +2,10 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.Futures;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
-import io.ternmq.runtime.message.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -3,7 +3,7 @@ package io.ternmq.runtime.consume;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
-import io.ternmq.runtime.message.Futures;
+import io.ternmq.engine.Futures;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.ReadingLag;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.ternmq.runtime.read;
 
 import io.ternmq.Partition;
-import io.ternmq.runtime.message.Futures;
+import io.ternmq.engine.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

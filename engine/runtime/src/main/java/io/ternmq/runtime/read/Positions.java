@@ -3,7 +3,7 @@ package io.ternmq.runtime.read;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
-import io.ternmq.runtime.message.Futures;
+import io.ternmq.engine.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

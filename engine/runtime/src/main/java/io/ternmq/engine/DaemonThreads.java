@@ -1,4 +1,4 @@
-package io.ternmq.runtime;
+package io.ternmq.engine;
 
 import java.util.concurrent.ThreadFactory;
 

@@ -1,4 +1,4 @@
-package io.ternmq.runtime.message;
+package io.ternmq.engine;
 
 import java.util.Collection;
 import java.util.List;
