@@ -43,7 +43,7 @@ final class AlertCommands extends HelpOption {
                 "Lists the active alerts, oldest first.",
                 "With --json it prints an array of objects: rule, subject, since, silenced, text."
             },
-            footer = {"", "Example:", "  tern alert list"})
+            footer = "  tern alert list")
     int list(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::active, "rule", "subject", "since", "silenced", "text");
     }
@@ -54,7 +54,7 @@ final class AlertCommands extends HelpOption {
                 "Lists the alert rules, including the built-in ones.",
                 "With --json it prints an array of objects: name, watch, above, lasting, repeat, enabled."
             },
-            footer = {"", "Example:", "  tern alert rules"})
+            footer = "  tern alert rules")
     int rules(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::rules, "name", "watch", "above", "lasting", "repeat", "enabled");
     }
@@ -65,7 +65,7 @@ final class AlertCommands extends HelpOption {
                 "Lists the notification channels. Secrets are not shown.",
                 "With --json it prints an array of objects: name, kind, url, host, enabled, toldAt, problem."
             },
-            footer = {"", "Example:", "  tern alert channels"})
+            footer = "  tern alert channels")
     int channels(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(
                 server, common, AlertAdmin::channels, "name", "kind", "url", "host", "enabled", "toldAt", "problem");
@@ -77,7 +77,7 @@ final class AlertCommands extends HelpOption {
                 "Lists the silences, which suppress notifications temporarily.",
                 "With --json it prints an array of objects: id, rule, subject, until, reason."
             },
-            footer = {"", "Example:", "  tern alert silences"})
+            footer = "  tern alert silences")
     int silences(@Mixin AlertOptions server, @Mixin CommonOptions common) {
         return print(server, common, AlertAdmin::silences, "id", "rule", "subject", "until", "reason");
     }
@@ -108,8 +108,6 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints the rule as an object."
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern alert rule billing-behind --watch lag-seconds --above 60 --of 'billing*' --lasting 2m",
                 "  tern alert rule no-consumer --watch no-consumer --off"
             })
@@ -166,8 +164,6 @@ final class AlertCommands extends HelpOption {
                 "With --json it prints the channel as an object, without its secrets."
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern alert channel ops --kind dingtalk --url 'https://oapi.dingtalk.com/robot/send?access_token=…'"
                         + " --secret-file sec",
                 "  tern alert channel mail --kind email --host smtp.example.org --user mq --secret-file password --from"
@@ -229,7 +225,7 @@ final class AlertCommands extends HelpOption {
                 "Sends a test notification. Exits with 1 if it is not delivered.",
                 "With --json it prints an object: delivered, problem."
             },
-            footer = {"", "Example:", "  tern alert test ops"})
+            footer = "  tern alert test ops")
     int test(
             @Mixin AlertOptions server,
             @Mixin CommonOptions common,
@@ -248,7 +244,7 @@ final class AlertCommands extends HelpOption {
                 "Suppresses notifications for matching alerts temporarily.",
                 "With --json it prints an object: id, rule, subject, until, reason."
             },
-            footer = {"", "Example:", "  tern alert silence --lasting 2h --subject 'billing*' --reason 'new database'"})
+            footer = "  tern alert silence --lasting 2h --subject 'billing*' --reason 'new database'")
     int silence(
             @Mixin AlertOptions server,
             @Mixin CommonOptions common,
@@ -287,7 +283,7 @@ final class AlertCommands extends HelpOption {
                 "Deletes a rule, a channel or a silence. A built-in rule is reset to its defaults instead.",
                 "With --json it prints what was deleted as an object."
             },
-            footer = {"", "Example:", "  tern alert delete channel ops"})
+            footer = "  tern alert delete channel ops")
     int delete(
             @Mixin AlertOptions server,
             @Mixin CommonOptions common,

@@ -20,15 +20,11 @@ import picocli.CommandLine.Option;
                     + " It is stored in the topic " + AuditAdmin.TOPIC + " with the same retention as other messages.",
             "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
-        footer = {"", "Examples:", "  tern audit", "  tern audit --max 100 --json"})
+        footer = {"  tern audit", "  tern audit --max 100 --json"})
 final class AuditCommand extends QueueCommand {
 
-    @Option(
-            names = "--max",
-            paramLabel = "N",
-            defaultValue = "20",
-            description = "show the newest N entries (default: ${DEFAULT-VALUE})")
-    private int countMax;
+    @Option(names = "--max", paramLabel = "N", description = "show the newest N entries (default: ${DEFAULT-VALUE})")
+    private int countMax = 20;
 
     AuditCommand(CommandContext context) {
         super(context);

@@ -19,8 +19,6 @@ import picocli.CommandLine.Option;
                     + " with --consume, consumed and endToEndUs (objects: p50, p90, p99, p999, max; microseconds)."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern bench --threads 16 --seconds 10",
             "  tern bench --in-flight 1000 --seconds 30",
             "  tern bench --rate 1000 --consume"
@@ -33,47 +31,32 @@ final class BenchCommand extends QueueCommand {
     private static final int SIZE_MAX = 4 << 20;
     private static final int WARM_UP_SECONDS_MAX = 600;
 
-    @Option(
-            names = "--topic",
-            paramLabel = "TOPIC",
-            defaultValue = "bench",
-            description = "topic to send to (default: bench)")
-    private String topic = "";
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "topic to send to (default: bench)")
+    private String topic = "bench";
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            defaultValue = "1",
             description = "sender threads, each with its own connection (default: ${DEFAULT-VALUE})")
-    private int threadCount;
+    private int threadCount = 1;
 
-    @Option(
-            names = "--size",
-            paramLabel = "BYTES",
-            defaultValue = "1024",
-            description = "body size (default: ${DEFAULT-VALUE})")
-    private int sizeBytes;
+    @Option(names = "--size", paramLabel = "BYTES", description = "body size (default: ${DEFAULT-VALUE})")
+    private int sizeBytes = 1_024;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "10",
-            description = "measurement time (default: ${DEFAULT-VALUE})")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "N", description = "measurement time (default: ${DEFAULT-VALUE})")
+    private int seconds = 10;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "2",
             description = "warm-up time before measuring (default: ${DEFAULT-VALUE})")
-    private int warmUpSeconds;
+    private int warmUpSeconds = 2;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
-            defaultValue = "1",
             description = "in-flight sends per thread (default: ${DEFAULT-VALUE}, synchronous)")
-    private int inFlight;
+    private int inFlight = 1;
 
     @Option(names = "--rate", paramLabel = "N", description = "total messages per second (default: unlimited)")
     private int rate;

@@ -25,12 +25,8 @@ final class BodyOptions {
     @Option(names = "--size", paramLabel = "SIZE", description = "generate a body of this size: 100, 64kb, 1MiB")
     private String size = "";
 
-    @Option(
-            names = "--count",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "send it N times (default: ${DEFAULT-VALUE})")
-    private long count;
+    @Option(names = "--count", paramLabel = "N", description = "send it N times (default: ${DEFAULT-VALUE})")
+    private long count = 1;
 
     /** @param lineBytesMax the limit for a line of standard input */
     MessageBodies open(InputStream standardInput, int lineBytesMax) throws IOException {

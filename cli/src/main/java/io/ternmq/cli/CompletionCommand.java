@@ -14,8 +14,6 @@ import picocli.CommandLine.Command;
             "With --json it prints an object: script."
         },
         footer = {
-            "",
-            "Examples:",
             "  source <(tern completion)                                      in this shell",
             "  tern completion > ~/.local/share/bash-completion/completions/tern   in every bash",
             "  echo 'autoload -U +X bashcompinit && bashcompinit; source <(tern completion)' >> ~/.zshrc   in every zsh"

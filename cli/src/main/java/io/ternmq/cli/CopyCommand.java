@@ -51,8 +51,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints a line for each comparison: kind, name, source, target, same."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern copy file:./data 'jdbc:postgresql://db/shop?user=shop'",
             "  tern copy 'jdbc:postgresql://db/shop?user=shop' tern://a:9876 --follow",
             "  tern copy rocketmq-namesrv:9876 tern://a:9876 --topic orders"
@@ -97,16 +95,14 @@ final class CopyCommand extends LeafCommand {
     @Option(
             names = "--retry-for",
             paramLabel = "DURATION",
-            defaultValue = "5m",
             description = "how long to retry if a side becomes unavailable (default: ${DEFAULT-VALUE})")
-    private String retryFor = "";
+    private String retryFor = "5m";
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            defaultValue = "30",
             description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
-    private String timeout = "";
+    private String timeout = "30";
 
     @Option(
             names = "--from-credentials",
@@ -139,12 +135,11 @@ final class CopyCommand extends LeafCommand {
     @Option(
             names = "--from-prefix",
             paramLabel = "TEXT",
-            defaultValue = "tern_",
             description = "table name prefix of the source, if it is a database (default: ${DEFAULT-VALUE})")
-    private String fromPrefix = "";
+    private String fromPrefix = "tern_";
 
-    @Option(names = "--to-prefix", paramLabel = "TEXT", defaultValue = "tern_", description = "the same for the target")
-    private String toPrefix = "";
+    @Option(names = "--to-prefix", paramLabel = "TEXT", description = "the same for the target")
+    private String toPrefix = "tern_";
 
     CopyCommand(CommandContext context) {
         super(context);

@@ -23,8 +23,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern dlq edit billing --offset 4 --retry",
             "  tern dlq edit billing --offset 4 --body '{\"amount\": 12}' --property checked=yes",
             "  tern dlq edit billing --id 7F0000010B2018B4AAC2512C4C7E0000 --to orders-repaired"

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
             "Lists the groups that have dead letters: how many there are, and how many were not redriven.",
             "With --json it prints an array of objects: group, deadLetters, redriven, left."
         },
-        footer = {"", "Example:", "  tern dlq list"})
+        footer = "  tern dlq list")
 final class DlqListCommand extends QueueCommand {
 
     DlqListCommand(CommandContext context) {

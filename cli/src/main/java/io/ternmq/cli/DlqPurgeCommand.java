@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
                     + "terminal, --yes is required.",
             "With --json it prints an object: group, purged."
         },
-        footer = {"", "Example:", "  tern dlq purge billing --yes"})
+        footer = "  tern dlq purge billing --yes")
 final class DlqPurgeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "consumer group")

@@ -11,12 +11,7 @@ import picocli.CommandLine.Command;
             "With --json it prints an object: group, redriven, topics (counts by topic), failed (objects: offset, id,"
                     + " reason), left, otherGroups."
         },
-        footer = {
-            "",
-            "Examples:",
-            "  tern dlq redrive billing --all --rate 10",
-            "  tern dlq redrive billing --offset 4 --offset 7"
-        })
+        footer = {"  tern dlq redrive billing --all --rate 10", "  tern dlq redrive billing --offset 4 --offset 7"})
 final class DlqRedriveCommand extends DlqResendCommand {
     DlqRedriveCommand(CommandContext context) {
         super(context, RedriveRun.Action.REDRIVE);

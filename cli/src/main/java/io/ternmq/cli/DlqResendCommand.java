@@ -26,12 +26,8 @@ abstract class DlqResendCommand extends QueueCommand {
     @Option(names = "--id", paramLabel = "ID", description = "the dead letter with this id; may be repeated")
     private List<String> ids = List.of();
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "maximum messages per second (default: ${DEFAULT-VALUE})")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "maximum messages per second (default: ${DEFAULT-VALUE})")
+    private int rate = 100;
 
     DlqResendCommand(CommandContext context, RedriveRun.Action action) {
         super(context);

@@ -12,8 +12,6 @@ import picocli.CommandLine.Command;
                     + " reason), left."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern dlq retry billing --all",
             "  tern dlq retry billing --all --rate 10",
             "  tern dlq retry billing --offset 4 --offset 7",

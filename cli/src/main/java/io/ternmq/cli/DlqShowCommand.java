@@ -24,8 +24,6 @@ import picocli.CommandLine.Parameters;
                     + " failure and failedMs."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern dlq show billing",
             "  tern dlq show billing --left --max 100 --json",
             "  tern dlq show billing --from-offset 40"
@@ -38,12 +36,8 @@ final class DlqShowCommand extends QueueCommand {
     @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset")
     private long fromOffset;
 
-    @Option(
-            names = "--max",
-            paramLabel = "N",
-            defaultValue = "20",
-            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
-    private int countMax;
+    @Option(names = "--max", paramLabel = "N", description = "maximum number of messages (default: ${DEFAULT-VALUE})")
+    private int countMax = 20;
 
     @Option(names = "--left", description = "only those that were neither retried nor redriven")
     private boolean onlyLeft;

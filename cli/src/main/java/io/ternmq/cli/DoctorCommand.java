@@ -32,8 +32,6 @@ import picocli.CommandLine.Option;
             "With --json it prints an array of objects: level (OK, SKIP, WARN, FAIL), check, node, detail, remedy."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern doctor",
             "  tern doctor --bundle support.zip",
             "  tern doctor --data /var/lib/ternmq --config /etc/ternmq/ternmq.properties"

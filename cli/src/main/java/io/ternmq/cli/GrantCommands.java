@@ -42,8 +42,6 @@ final class GrantCommands extends HelpOption {
                 "With --json it prints an object: " + FIELDS
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern grant add shop --send orders",
                 "  tern grant add billing --receive 'orders*' --group billing",
                 "  tern grant add deploy --manage 'orders*' --manage-group 'billing*'",
@@ -131,8 +129,6 @@ final class GrantCommands extends HelpOption {
                 "With --json it prints an object: " + FIELDS
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern grant remove shop --topic orders",
                 "  tern grant remove billing --topic 'orders*' --group billing"
             })

@@ -16,8 +16,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, created, and its settings, named like the options."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern group create billing",
             "  tern group create billing --retries 5 --retry-delays 1s,10s,1m",
             "  tern group create reports --rate 100 --byte-rate 1mb"

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
                     + "and dead letters are kept.",
             "With --json it prints an object: group, deleted."
         },
-        footer = {"", "Example:", "  tern group delete billing"})
+        footer = "  tern group delete billing")
 final class GroupDeleteCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "group name")

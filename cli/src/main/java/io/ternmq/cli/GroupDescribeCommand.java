@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                     + " named like the options of 'tern group set').",
             "The lag excludes expired messages."
         },
-        footer = {"", "Example:", "  tern group describe billing"})
+        footer = "  tern group describe billing")
 final class GroupDescribeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "GROUP", description = "group name")
@@ -48,8 +48,10 @@ final class GroupDescribeCommand extends QueueCommand {
             Listing table = table(members, knowsClients);
             PrintWriter out = context.out();
             if (common.json()) {
-                out.println(JsonText.line(Fields.of(
-                        "group", group, "members", table.objects(), "queues", queues.objects(), "settings", settings)));
+                Map<String, Object> json =
+                        Fields.of("group", group, "members", table.objects(), "queues", queues.objects());
+                json.put("settings", settings);
+                out.println(JsonText.line(json));
                 return ExitStatus.OK;
             }
             out.println("group " + group + ": " + members.size() + " members, lag " + view.lagMessages());

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
             "Lists the consumer groups.",
             "With --json it prints an array of objects: group, members, lag, retryMax."
         },
-        footer = {"", "Example:", "  tern group list"})
+        footer = "  tern group list")
 final class GroupListCommand extends QueueCommand {
 
     @Option(names = "--all", description = "include internal groups of the server and its clients")

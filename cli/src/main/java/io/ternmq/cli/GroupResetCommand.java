@@ -18,8 +18,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, topic, queues (objects: broker, queue, offset)."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern group reset billing --topic orders --to earliest",
             "  tern group reset billing --topic orders --to '1h ago'"
         })

@@ -14,8 +14,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, and its settings, named like the options."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern group set billing --retries 3 --retry-delays 1s..10m",
             "  tern group set billing --consuming off"
         })

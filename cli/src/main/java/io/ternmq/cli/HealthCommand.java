@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
                     + "but needs attention) or down. Exits with 1 if it is down.",
             "With --json it prints an object: status (UP, DEGRADED, DOWN), reasons."
         },
-        footer = {"", "Examples:", "  tern health", "  tern health --connect jdbc:postgresql://db/shop?user=shop"})
+        footer = {"  tern health", "  tern health --connect jdbc:postgresql://db/shop?user=shop"})
 final class HealthCommand extends QueueCommand {
 
     HealthCommand(CommandContext context) {

@@ -32,8 +32,17 @@ final class HelpPages {
                 .optionListHeading("%nOptions:%n")
                 .commandListHeading("%nCommands:%n")
                 .exitCodeListHeading("%nExit codes:%n")
-                .exitCodeList(EXIT_CODES);
+                .exitCodeList(EXIT_CODES)
+                .footerHeading(examplesHeading(page.footer()));
         command.getSubcommands().values().forEach(HelpPages::applyLayout);
+    }
+
+    /** A footer that begins with an indented line is a list of examples. Any other footer has its own headings. */
+    private static String examplesHeading(String[] footer) {
+        if (footer.length == 0 || !footer[0].startsWith(" ")) {
+            return "";
+        }
+        return footer.length == 1 ? "%nExample:%n" : "%nExamples:%n";
     }
 
     /**

@@ -25,8 +25,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints a line for each message, as 'tern sub --json' does."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern list orders --max 5",
             "  tern list orders --queue 0 --from-offset 1000",
             "  tern list orders --from-time 2026-01-31T12:00:00Z --json",
@@ -49,12 +47,8 @@ final class ListCommand extends QueueCommand {
             description = "start with messages stored at this time: '1h ago', '2026-01-31 12:00'")
     private @Nullable String fromTime;
 
-    @Option(
-            names = "--max",
-            paramLabel = "N",
-            defaultValue = "20",
-            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
-    private int countMax;
+    @Option(names = "--max", paramLabel = "N", description = "maximum number of messages (default: ${DEFAULT-VALUE})")
+    private int countMax = 20;
 
     @Option(names = "--key", paramLabel = "KEY", description = "only messages with this key")
     private @Nullable String key;

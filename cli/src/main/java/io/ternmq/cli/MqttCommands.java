@@ -56,7 +56,7 @@ final class MqttCommands extends HelpOption {
                 "With --json it prints a line for each: clientId, user, connected, address, persistent, expiresAt,"
                         + " subscriptions, queuedMessages."
             },
-            footer = {"", "Example:", "  tern mqtt sessions sensor- --offline"})
+            footer = "  tern mqtt sessions sensor- --offline")
     int sessions(
             @Mixin ListOptions options,
             @Parameters(
@@ -82,7 +82,7 @@ final class MqttCommands extends HelpOption {
                 "Lists subscriptions by client id and filter.",
                 "With --json it prints a line for each: clientId, filter, qos, noLocal, retainAsPublished, connected."
             },
-            footer = {"", "Example:", "  tern mqtt subscriptions --topic sensors/7/temp"})
+            footer = "  tern mqtt subscriptions --topic sensors/7/temp")
     int subscriptions(
             @Mixin ListOptions options,
             @Parameters(
@@ -107,7 +107,7 @@ final class MqttCommands extends HelpOption {
                         + " whole bodies.",
                 "With --json it prints a line for each: topic, qos, stored, bodyBytes, body (or bodyBase64), up to 4 KiB."
             },
-            footer = {"", "Example:", "  tern mqtt retained 'sensors/+/temp'"})
+            footer = "  tern mqtt retained 'sensors/+/temp'")
     int retained(
             @Mixin ListOptions options,
             @Parameters(
@@ -177,7 +177,7 @@ final class MqttCommands extends HelpOption {
                 "Disconnects a client, and deletes its session with its subscriptions and queued messages.",
                 "With --json it prints an object: deleted."
             },
-            footer = {"", "Example:", "  tern mqtt delete-session sensor-7"})
+            footer = "  tern mqtt delete-session sensor-7")
     int deleteSession(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -194,7 +194,7 @@ final class MqttCommands extends HelpOption {
                 "Deletes one subscription. The client is not notified.",
                 "With --json it prints an object: deleted."
             },
-            footer = {"", "Example:", "  tern mqtt delete-subscription sensor-7 'commands/#'"})
+            footer = "  tern mqtt delete-subscription sensor-7 'commands/#'")
     int deleteSubscription(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -212,7 +212,7 @@ final class MqttCommands extends HelpOption {
                 "Deletes the retained messages that match a topic or filter.",
                 "With --json it prints an object: deleted, their number."
             },
-            footer = {"", "Example:", "  tern mqtt delete-retained 'sensors/7/#'"})
+            footer = "  tern mqtt delete-retained 'sensors/7/#'")
     int deleteRetained(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,

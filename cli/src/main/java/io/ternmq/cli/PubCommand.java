@@ -29,15 +29,13 @@ import picocli.CommandLine.Parameters;
             "Sends messages: one with --body, --file or --size, or one for each line of standard "
                     + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark"
                     + " is dropped and UTF-16 is rejected.",
-            "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
+            "While the server is unavailable, lines of standard input are retried until it is back (--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
                     + "offsetId; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
                     + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties.",
             "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern pub orders --body 'hello' --tag paid --key 42",
             "  tern pub orders --body 'pay now' --delay '3 days'",
             "  tern pub orders --file order.json --at '2026-12-24 18:00'",

@@ -30,8 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         synopsisSubcommandLabel = "COMMAND",
-        description =
-                "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
+        description = "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message periodically.")
 final class ScheduleCommands extends HelpOption {
     private static final String JSON =
             "With --json it prints an object: schedule, timing, topic, paused, next (times), sent.";
@@ -50,7 +49,7 @@ final class ScheduleCommands extends HelpOption {
                 "Lists the schedules with their next run time and the result of their last run.",
                 "With --json it prints an array of objects: schedule, timing, topic, paused, next, sent, last, problem."
             },
-            footer = {"", "Example:", "  tern schedule list"})
+            footer = "  tern schedule list")
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
         var listing = new Listing("schedule", "timing", "topic", "paused", "next", "sent", "last", "problem");
         for (ScheduleStatus one : call(server, Schedules::list)) {
@@ -74,8 +73,6 @@ final class ScheduleCommands extends HelpOption {
                 JSON
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern schedule put daily-report --cron '30 8 * * 1-5' --form unix --zone Europe/Berlin --topic reports",
                 "  tern schedule put heartbeat --every 5m --topic beats --body alive --missed none"
             })
@@ -143,7 +140,7 @@ final class ScheduleCommands extends HelpOption {
     @Command(
             name = "pause",
             description = {"Pauses a schedule until it is resumed.", JSON},
-            footer = {"", "Example:", "  tern schedule pause daily-report"})
+            footer = "  tern schedule pause daily-report")
     int pause(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -154,7 +151,7 @@ final class ScheduleCommands extends HelpOption {
     @Command(
             name = "resume",
             description = {"Resumes a schedule, starting with its next run.", JSON},
-            footer = {"", "Example:", "  tern schedule resume daily-report"})
+            footer = "  tern schedule resume daily-report")
     int resume(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -165,7 +162,7 @@ final class ScheduleCommands extends HelpOption {
     @Command(
             name = "run",
             description = {"Sends a schedule's message now, in addition to its regular runs.", JSON},
-            footer = {"", "Example:", "  tern schedule run daily-report"})
+            footer = "  tern schedule run daily-report")
     int run(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -176,7 +173,7 @@ final class ScheduleCommands extends HelpOption {
     @Command(
             name = "delete",
             description = {"Deletes a schedule, without confirmation. Messages already sent are kept.", JSON},
-            footer = {"", "Example:", "  tern schedule delete daily-report"})
+            footer = "  tern schedule delete daily-report")
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,

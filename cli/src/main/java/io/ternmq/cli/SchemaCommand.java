@@ -14,24 +14,18 @@ import picocli.CommandLine.Parameters;
                     + "the tables themselves if they have permission.",
             "It does not connect to a database. Use mysql for MariaDB too."
         },
-        footer = {"", "Examples:", "  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"
-        })
+        footer = {"  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"})
 final class SchemaCommand extends LeafCommand {
 
     @Parameters(paramLabel = "postgresql|mysql", description = "database type")
     private String family = "";
 
-    @Option(
-            names = "--prefix",
-            paramLabel = "TEXT",
-            defaultValue = "tern_",
-            description = "table name prefix (default: ${DEFAULT-VALUE})")
-    private String prefix = "";
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "table name prefix (default: ${DEFAULT-VALUE})")
+    private String prefix = "tern_";
 
     @Option(
             names = "--from",
             paramLabel = "VERSION",
-            defaultValue = "0",
             description = "the installed schema version; prints only later migrations")
     private int from;
 

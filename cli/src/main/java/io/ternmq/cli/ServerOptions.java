@@ -66,16 +66,14 @@ public final class ServerOptions {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            defaultValue = "5",
             description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
-    private String timeout = "";
+    private String timeout = "5";
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            defaultValue = "tern_",
             description = "table name prefix, for a queue in a database (default: ${DEFAULT-VALUE})")
-    private String prefix = "";
+    private String prefix = "tern_";
 
     @Option(
             names = "--credentials",

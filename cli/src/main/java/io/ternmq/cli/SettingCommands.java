@@ -29,7 +29,7 @@ final class SettingCommands extends HelpOption {
                 "Lists the settings with their sources; in a cluster, those of the leader of shard 0.",
                 "With --json it prints an array of objects: key, value, source, isLive."
             },
-            footer = {"", "Example:", "  tern settings list --live"})
+            footer = "  tern settings list --live")
     int list(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -50,12 +50,7 @@ final class SettingCommands extends HelpOption {
                 "Changes a setting on all nodes. The value survives restarts, and overrides files and flags.",
                 JSON
             },
-            footer = {
-                "",
-                "Examples:",
-                "  tern settings set log.retention-time 7d",
-                "  tern settings set logging.level debug"
-            })
+            footer = {"  tern settings set log.retention-time 7d", "  tern settings set logging.level debug"})
     int set(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -67,7 +62,7 @@ final class SettingCommands extends HelpOption {
     @Command(
             name = "reset",
             description = {"Returns a setting to the value that each node was configured with.", JSON},
-            footer = {"", "Example:", "  tern settings reset logging.level"})
+            footer = "  tern settings reset logging.level")
     int reset(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,

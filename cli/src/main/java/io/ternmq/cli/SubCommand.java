@@ -36,8 +36,6 @@ import picocli.CommandLine.Parameters;
                     + " --json prints topic, qos, retained, properties and body."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern sub orders --group billing --from earliest",
             "  tern sub orders --group audit --tag 'paid || refunded' --json",
             "  tern sub orders --group billing --count 10 --wait 5",
@@ -63,17 +61,16 @@ final class SubCommand extends QueueCommand {
             description = "consumer group to join; without one, all messages are printed and none is consumed")
     private @Nullable String group;
 
-    @Option(names = "--tag", paramLabel = "TAGS", defaultValue = "*", description = "only these tags, such as 'a || b'")
+    @Option(names = "--tag", paramLabel = "TAGS", description = "only these tags, such as 'a || b'")
     private String tags = "*";
 
     @Option(
             names = "--from",
             paramLabel = "earliest|latest",
-            defaultValue = "latest",
             description = "start position of a new group (default: ${DEFAULT-VALUE})")
-    private String from = "";
+    private String from = "latest";
 
-    @Option(names = "--count", paramLabel = "N", defaultValue = "0", description = "exit after N messages")
+    @Option(names = "--count", paramLabel = "N", description = "exit after N messages")
     private long countMax;
 
     @Option(

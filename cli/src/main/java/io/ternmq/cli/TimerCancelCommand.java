@@ -15,9 +15,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was "
                     + "already delivered.",
-            "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
+            "With --json it prints an object: topic, cancelled (ids), delivered (ids that were already delivered)."
         },
-        footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
+        footer = "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000")
 final class TimerCancelCommand extends QueueCommand {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the messages")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
                     + "recallHandle is empty.",
             "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
         },
-        footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
+        footer = {"  tern timer list", "  tern timer list orders --max 100 --json"})
 final class TimerListCommand extends QueueCommand {
     private static final int COUNT_MAX = 1_000;
 
@@ -28,9 +28,8 @@ final class TimerListCommand extends QueueCommand {
     @Option(
             names = "--max",
             paramLabel = "N",
-            defaultValue = "20",
             description = "maximum number of messages, up to 1000 (default: ${DEFAULT-VALUE})")
-    private int countMax;
+    private int countMax = 20;
 
     TimerListCommand(CommandContext context) {
         super(context);

@@ -16,8 +16,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, id, dueMs."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --at '2026-12-24 18:00'",
             "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --delay 15m",
             "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --now"

@@ -35,7 +35,7 @@ final class TokenCommands extends HelpOption {
                 "Lists tokens, without their secrets.",
                 "With --json it prints an array of objects: token, user, label, created, expires."
             },
-            footer = {"", "Example:", "  tern token list"})
+            footer = "  tern token list")
     int list(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -59,11 +59,9 @@ final class TokenCommands extends HelpOption {
             name = "create",
             description = {
                 "Creates an API token for a user, and prints its secret once.",
-                "With --json it prints an object: secret (the bearer token) and token (its id, for " + "deleting it)."
+                "With --json it prints an object: secret (the bearer token) and token (its id, for deleting it)."
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern token create admin --label 'nightly backup' --expires '90 days'",
                 "  curl -H \"Authorization: Bearer $TOKEN\" http://127.0.0.1:8080/api/v1/topics"
             })
@@ -103,7 +101,7 @@ final class TokenCommands extends HelpOption {
                 "Deletes a token; requests that use it are rejected from now on.",
                 "With --json it prints an object: token."
             },
-            footer = {"", "Example:", "  tern token delete 0123456789ab"})
+            footer = "  tern token delete 0123456789ab")
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,

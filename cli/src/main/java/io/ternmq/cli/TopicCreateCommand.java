@@ -17,8 +17,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, queues, type (if given), created."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern topic create orders --queues 8",
             "  tern topic create steps --type fifo",
             "  tern topic create prices --cleanup compaction"

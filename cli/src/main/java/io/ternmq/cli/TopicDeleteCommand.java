@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
             "Deletes a topic with all its messages and every group's offsets in it, without confirmation.",
             "With --json it prints an object: topic, deleted."
         },
-        footer = {"", "Example:", "  tern topic delete orders"})
+        footer = "  tern topic delete orders")
 final class TopicDeleteCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
                     + " retention, retentionSize, queues (objects: broker, queue, first, end, messages)."
         },
-        footer = {"", "Example:", "  tern topic describe orders"})
+        footer = "  tern topic describe orders")
 final class TopicDescribeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")

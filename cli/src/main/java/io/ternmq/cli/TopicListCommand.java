@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         description = {"Lists the topics.", "With --json it prints an array of objects: topic, queues, permission."},
-        footer = {"", "Example:", "  tern topic list --json"})
+        footer = "  tern topic list --json")
 final class TopicListCommand extends QueueCommand {
 
     @Option(names = "--all", description = "include retry, dead-letter and internal topics")

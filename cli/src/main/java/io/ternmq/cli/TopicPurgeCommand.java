@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
                     + "groups' retries and dead letters stay. Asks for confirmation; without a terminal, --yes is required.",
             "With --json it prints an object: topic, purged."
         },
-        footer = {"", "Example:", "  tern topic purge orders --yes"})
+        footer = "  tern topic purge orders --yes")
 final class TopicPurgeCommand extends QueueCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")

@@ -17,8 +17,6 @@ import picocli.CommandLine.Parameters;
                     + "retention, retentionSize."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern topic set orders --queues 16",
             "  tern topic set orders --retention 90d --retention-size 10g",
             "  tern topic set orders --permission read-only"

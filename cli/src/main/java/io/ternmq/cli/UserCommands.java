@@ -50,7 +50,7 @@ final class UserCommands extends HelpOption {
                 "Lists the users with their permissions.",
                 "With --json it prints an array of objects: " + FIELDS
             },
-            footer = {"", "Example:", "  tern user list"})
+            footer = "  tern user list")
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
         var listing = new Listing("user", "role", "enabled", "hasPassword", "hasSecret", "grants")
                 .titled("hasPassword", "PASSWORD")
@@ -81,7 +81,7 @@ final class UserCommands extends HelpOption {
             },
             footer = {
                 "",
-                "Roles: application (only what 'tern grant' allows), reader (reads everything), operator " + "(changes",
+                "Roles: application (only what 'tern grant' allows), reader (reads everything), operator (changes",
                 "everything except users), admin.",
                 "",
                 "Examples:",
@@ -150,8 +150,6 @@ final class UserCommands extends HelpOption {
                 "With --json it prints an object: " + FIELDS
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern user set anna --role operator",
                 "  tern user set shop --enabled no",
                 "  tern user set shop --secret-file new-secret.txt"
@@ -179,7 +177,7 @@ final class UserCommands extends HelpOption {
                         + "cannot be deleted.",
                 "With --json it prints an object: " + FIELDS
             },
-            footer = {"", "Example:", "  tern user delete shop"})
+            footer = "  tern user delete shop")
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
@@ -196,8 +194,6 @@ final class UserCommands extends HelpOption {
                 "With --json it prints an array of objects: user, role, grants."
             },
             footer = {
-                "",
-                "Examples:",
                 "  tern user import plain_acl.yml --dry-run",
                 "  tern user import /opt/rocketmq/conf/plain_acl.yml"
             })

@@ -37,8 +37,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: " + BackupText.FIELDS + "."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern backup /mnt/backups/tern --keep 14",
             "  tern backup s3+https://s3.example.com/backups/tern",
             "  tern backup verify /mnt/backups/tern"

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
                     + " in its backup.destination.",
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
-        footer = {"", "Examples:", "  tern backup list /mnt/backups/tern", "  tern backup list --connect host:9876"})
+        footer = {"  tern backup list /mnt/backups/tern", "  tern backup list --connect host:9876"})
 final class BackupListCommand extends QueueCommand {
 
     @Parameters(arity = "0..1", paramLabel = "SOURCE", description = BackupText.STORE)

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                     + " Needs no server.",
             "With --json it prints an object: deleted."
         },
-        footer = {"", "Examples:", "  tern backup prune /mnt/backups/tern --keep 7"})
+        footer = "  tern backup prune /mnt/backups/tern --keep 7")
 final class BackupPruneCommand extends LeafCommand {
 
     @Parameters(paramLabel = "DEST", description = BackupText.STORE)

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
                     + " corrupt, and marks it, so that the next backup copies it again. Needs no server.",
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
-        footer = {"", "Examples:", "  tern backup verify /mnt/backups/tern"})
+        footer = "  tern backup verify /mnt/backups/tern")
 final class BackupVerifyCommand extends LeafCommand {
 
     @Parameters(paramLabel = "SOURCE", description = BackupText.STORE)

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                     + "catches up first, while the cluster keeps serving.",
             "With --json it prints an object: node, added."
         },
-        footer = {"", "Example:", "  tern cluster add 10.0.0.4:10911"})
+        footer = "  tern cluster add 10.0.0.4:10911")
 final class ClusterAddCommand extends LeafCommand {
 
     @Mixin

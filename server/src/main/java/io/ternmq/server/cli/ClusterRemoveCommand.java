@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "Permanently removes a node from the cluster. Stop the node first; it must not be a leader.",
             "With --json it prints an object: node, removed."
         },
-        footer = {"", "Example:", "  tern cluster remove 10.0.0.3:10911"})
+        footer = "  tern cluster remove 10.0.0.3:10911")
 final class ClusterRemoveCommand extends LeafCommand {
 
     @Mixin

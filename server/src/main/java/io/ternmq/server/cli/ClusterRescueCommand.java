@@ -26,15 +26,14 @@ import picocli.CommandLine.Option;
             "With --json it prints an object: position (null where the node does not have the shard), completed, and lostCluster with"
                     + " --yes."
         },
-        footer = {"", "Examples:", "  tern cluster rescue --data data", "  tern cluster rescue --data data --yes"})
+        footer = {"  tern cluster rescue --data data", "  tern cluster rescue --data data --yes"})
 final class ClusterRescueCommand extends LeafCommand {
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            defaultValue = "data",
             description = "data directory of the node, which must be stopped (default: data)")
-    private Path data = Path.of("");
+    private Path data = Path.of("data");
 
     @Option(names = "--yes", description = "leave the old cluster; the lost nodes must never come back")
     private boolean leaves;

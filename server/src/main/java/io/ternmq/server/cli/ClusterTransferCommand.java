@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
                     + "requests complete first.",
             "With --json it prints an object: leader."
         },
-        footer = {"", "Example:", "  tern cluster transfer 10.0.0.2:10911"})
+        footer = "  tern cluster transfer 10.0.0.2:10911")
 final class ClusterTransferCommand extends LeafCommand {
 
     @Mixin

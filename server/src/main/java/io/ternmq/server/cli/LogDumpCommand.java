@@ -25,17 +25,13 @@ import picocli.CommandLine.Parameters;
                     + "position, and the fields of that type.",
             "Fails if it finds corruption."
         },
-        footer = {"", "Examples:", "  tern log dump data", "  tern log dump data --from 1048576 --max 100 --json"})
+        footer = {"  tern log dump data", "  tern log dump data --from 1048576 --max 100 --json"})
 final class LogDumpCommand extends LeafCommand {
 
     @Parameters(paramLabel = "DATA_DIR", description = "the server's data directory")
     private Path dataDir = Path.of("");
 
-    @Option(
-            names = "--from",
-            paramLabel = "POSITION",
-            defaultValue = "0",
-            description = "start at this byte position in the log")
+    @Option(names = "--from", paramLabel = "POSITION", description = "start at this byte position in the log")
     private long from;
 
     @Option(names = "--max", paramLabel = "N", description = "maximum number of lines (default: all)")

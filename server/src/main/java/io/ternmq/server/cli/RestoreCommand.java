@@ -34,8 +34,6 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: backup, until, shards, retentionHeldUntil, corruption."
         },
         footer = {
-            "",
-            "Examples:",
             "  tern restore /mnt/backups/tern --data restored",
             "  tern restore /mnt/backups/tern --data restored --until '10m ago'"
         })
@@ -72,9 +70,8 @@ final class RestoreCommand extends LeafCommand {
     @Option(
             names = "--hold",
             paramLabel = "DURATION",
-            defaultValue = "24h",
             description = "for this long no message expires, unless the disk is full (default: ${DEFAULT-VALUE})")
-    private String hold = "";
+    private String hold = "24h";
 
     RestoreCommand(CommandContext context) {
         super(context);

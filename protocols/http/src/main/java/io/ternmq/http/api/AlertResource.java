@@ -112,9 +112,9 @@ public final class AlertResource {
                                 ChannelStatus.class,
                                 (call, admin) -> admin.alerts().channels()),
                 Operation.get(CHANNEL, "Shows a channel without its secrets.")
-                        .responds(
+                        .returns(
                                 ChannelStatus.class,
-                                call -> call.respond(admin -> admin.alerts().channel(call.path("channel")))),
+                                (call, admin) -> admin.alerts().channel(call.path("channel"))),
                 Operation.put(
                                 CHANNEL,
                                 "Creates or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
@@ -133,9 +133,9 @@ public final class AlertResource {
                                 ChannelStatus.class,
                                 (call, admin) -> admin.alerts().deleteChannel(call.path("channel"))),
                 Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
-                        .responds(
+                        .returns(
                                 TestResult.class,
-                                call -> call.respond(admin -> admin.alerts().test(call.path("channel")))),
+                                (call, admin) -> admin.alerts().test(call.path("channel"))),
                 Operation.get(ALERTS + "/silences", "Lists active silences.")
                         .returnsList(
                                 Silence.class, (call, admin) -> admin.alerts().silences()),
@@ -145,9 +145,7 @@ public final class AlertResource {
                         .responds(Silence.class, AlertResource::silence),
                 Operation.delete(SILENCE, "Ends a silence.")
                         .audited()
-                        .responds(
-                                Silence.class,
-                                call -> call.respond(admin -> admin.alerts().unsilence(call.path("silence")))));
+                        .returns(Silence.class, (call, admin) -> admin.alerts().unsilence(call.path("silence"))));
     }
 
     private static void silence(HttpCall call) {

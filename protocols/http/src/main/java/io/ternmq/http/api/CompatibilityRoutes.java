@@ -62,9 +62,8 @@ public final class CompatibilityRoutes {
                         .responds(TopicView.class, CompatibilityRoutes::create)
                         .perShard(),
                 Operation.delete(BROKER + "/topics/{topic}", "Deletes a topic, as LiteMQ does.")
-                        .responds(
-                                TopicView.class,
-                                call -> call.respond(admin -> admin.topics().delete(call.path("topic"))))
+                        .returns(
+                                TopicView.class, (call, admin) -> admin.topics().delete(call.path("topic")))
                         .perShard(),
                 ServerResource.stats(
                         NAME_SERVER + "/stats",

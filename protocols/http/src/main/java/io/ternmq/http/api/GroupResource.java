@@ -88,18 +88,16 @@ public final class GroupResource {
                         .returnsPage(GroupView.class, GroupResource::list),
                 Operation.get(GROUP, "Shows a group with its offsets in each partition.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                GroupView.class,
-                                call -> call.respond(admin -> admin.groups().get(call.path("group")))),
+                        .returns(
+                                GroupView.class, (call, admin) -> admin.groups().get(call.path("group"))),
                 Operation.put(GROUP, "Creates a group, or updates the given properties.")
                         .accepts(GroupBody.class)
                         .requires(RequiredRole.LOGIN)
                         .responds(GroupView.class, GroupResource::put),
                 Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                GroupView.class,
-                                call -> call.respond(admin -> admin.groups().delete(call.path("group")))),
+                        .returns(
+                                GroupView.class, (call, admin) -> admin.groups().delete(call.path("group"))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
                         .returnsList(

@@ -24,7 +24,7 @@ public final class MessageResource {
     static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
             "encoding",
             BodyText.Encoding.class,
-            "The body encoding. By default text for text bodies, otherwise base64; json embeds JSON " + "bodies.");
+            "The body encoding. By default text for text bodies, otherwise base64; json embeds JSON bodies.");
 
     private static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
     private static final int PARTITIONS_MAX = 65_535;

@@ -60,9 +60,8 @@ public final class TopicResource {
                         .responds(TopicView.class, TopicResource::create),
                 Operation.get(TOPIC, "Shows a topic.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                TopicView.class,
-                                call -> call.respond(admin -> admin.topics().get(call.path("topic")))),
+                        .returns(
+                                TopicView.class, (call, admin) -> admin.topics().get(call.path("topic"))),
                 Operation.put(
                                 TOPIC,
                                 "Creates a topic, or updates the given properties; partitions can be added while clients "
@@ -72,9 +71,8 @@ public final class TopicResource {
                         .responds(TopicView.class, TopicResource::put),
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(
-                                TopicView.class,
-                                call -> call.respond(admin -> admin.topics().delete(call.path("topic")))),
+                        .returns(
+                                TopicView.class, (call, admin) -> admin.topics().delete(call.path("topic"))),
                 Operation.post(
                                 TOPIC + "/purge",
                                 "Deletes a topic's stored messages; the topic, its offsets and its delayed messages stay.")
