@@ -159,7 +159,7 @@ public abstract class Redrives implements DeadLetterAdmin {
         requireResendable(group);
         List<String> ids = options.ids();
         return jobs.start(
-                (isRetry ? "retry" : "redrive") + " dead letters of " + group,
+                (isRetry ? "retry dead letters of " : "redrive dead letters of ") + group,
                 ids == null ? summary(group).left() : ids.size(),
                 options.perSecond(),
                 options.jobId(),
