@@ -5,7 +5,6 @@ import io.ternmq.broker.core.Cluster;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Replicas;
-import io.ternmq.protocol.net.EventLoops;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies this node's replicas of the other shards
  * @param first the metadata shard; null if this shard is the metadata shard
  * @param operations cluster administration
- * @param sharedPorts see {@link RelayedPorts#serveLocally}; null if the shard's server opens its own ports
+ * @param adapters returns the adapters of this shard, which it opens the first time
  */
 record ClusterView(
         Supplier<Replicas> replicas,
@@ -26,7 +25,4 @@ record ClusterView(
         List<PeerShardReader> copies,
         @Nullable MetadataShardView first,
         Cluster operations,
-        @Nullable Supplier<EventLoops> sharedPorts) {
-    /** The view of a standalone server. */
-    static final ClusterView NONE = new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, null);
-}
+        Supplier<ShardAdapters> adapters) {}

@@ -95,8 +95,9 @@ final class NodeGateways implements AutoCloseable {
             if (config.get(ServerSetting.GRPC_ENABLED)) {
                 int grpcPort = portOr(config.get(ServerSetting.EXTERNAL_GRPC_PORT), brokerPort + EXTERNAL_GRPC_PORT);
                 GrpcSettings grpc = EngineSettings.grpc(config).at(grpcPort, address.host());
-                GrpcServer server = GrpcServer.startGateway(grpc, dialer, runtime.loops());
+                GrpcServer server = new GrpcServer(grpc, runtime.node(), runtime.loops());
                 closers.push(server::close);
+                server.serve(dialer);
                 closers.push(live.subscribe(
                         now -> server.setLimits(now.get(ServerSetting.CONNECTIONS_MAX), EngineSettings.sendRate(now))));
                 LOG.info("Serving external gRPC clients on port {}", grpcPort);

@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -60,6 +62,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private volatile @Nullable ClusterNode node;
     private CommittedReplies replies = new CommittedReplies();
     private volatile @Nullable ShardServer serving;
+    private volatile @Nullable ShardAdapters adapters;
     private final RelayedPorts ports;
     private final LeaderLink link;
     private final LeaderClusterAdmin operations;
@@ -282,9 +285,18 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                         NodeShardReplica.ofOthers(number(), shardCount(), all),
                         first,
                         operations,
-                        ports::serveLocally));
+                        this::holdClients));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());
+    }
+
+    /** Keeps new clients waiting, and returns the adapters that are to serve them. */
+    private ShardAdapters holdClients() {
+        ports.holdClients();
+        ShardAdapters opened =
+                Objects.requireNonNullElseGet(adapters, () -> new ShardAdapters(runtime, plan, ports.localLoops()));
+        adapters = opened;
+        return opened;
     }
 
     /** Returns the shard name with a trailing space, or an empty string if there is only one shard. */
@@ -456,6 +468,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         if (current != null) {
             current.close();
         }
+        Optional.ofNullable(adapters).ifPresent(ShardAdapters::close);
         ports.close();
         link.close();
     }

@@ -40,6 +40,9 @@ final class RelayedPorts implements AutoCloseable {
     /** Longer than a follower takes to notice that its leader has stopped serving. */
     private static final long ANNOUNCEMENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+    /** Longer than a leader keeps its connections after a transfer. */
+    private static final long HANDOVER_MS_MAX = 2_000;
+
     private static final long RETRY_MS = 1_000;
 
     private final NodeConfig config;
@@ -137,7 +140,7 @@ final class RelayedPorts implements AutoCloseable {
         leaderKnown = new CountDownLatch(1);
         leaderLostNs = nanoClock.nanoTime();
         state = State.RELAYED;
-        leaderProxy.resumeProxying();
+        leaderProxy.setMode(LeaderProxy.Mode.PROXY);
         update();
     }
 
@@ -167,13 +170,14 @@ final class RelayedPorts implements AutoCloseable {
         return leaderKnown.getCount() == 0;
     }
 
-    /**
-     * Keeps new clients for the local server, which is about to start.
-     *
-     * @return the event loops with which that server binds these ports
-     */
-    synchronized EventLoops serveLocally() {
-        EventLoops loops = leaderProxy.serveLocally();
+    /** Returns the event loops with which the local server binds these ports. */
+    EventLoops localLoops() {
+        return leaderProxy.localLoops();
+    }
+
+    /** Keeps new clients for the local server, which is about to start. */
+    synchronized void holdClients() {
+        leaderProxy.setMode(LeaderProxy.Mode.HOLD);
         state = State.SERVED_HERE;
         try {
             if (!closed) {
@@ -182,11 +186,11 @@ final class RelayedPorts implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return loops;
     }
 
     /** Signals that the local server accepts clients. */
     void servedHere() {
+        leaderProxy.setMode(LeaderProxy.Mode.LOCAL);
         leaderKnown.countDown();
     }
 
@@ -198,8 +202,11 @@ final class RelayedPorts implements AutoCloseable {
         }
         leader = node;
         resolvedLeader = node == null ? null : resolve(node);
+        boolean isTransfer = isTransferAnnounced();
         announcementEndNs = nanoClock.nanoTime();
-        if (before != null) {
+        if (before != null && isTransfer) { // the former leader closes them itself, without failing a request
+            runtime.node().internalCaller().callerLoop().later(HANDOVER_MS_MAX, leaderProxy::closeStaleConnections);
+        } else if (before != null) {
             leaderProxy.closeStaleConnections(); // clients reconnect and reach the new leader
         }
         update();

@@ -7,46 +7,33 @@ import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
-import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.http.api.InitialDefinitions;
-import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
-import io.ternmq.node.gateway.Tunnels;
-import io.ternmq.node.messaging.ShardMessaging;
-import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.remoting.RemotingListeners;
-import io.ternmq.remoting.RemotingServer;
 import io.ternmq.remoting.RemotingSettings;
-import io.ternmq.remoting.gateway.RemotingGateway;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardSettings;
-import io.ternmq.tls.ServerTls;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The broker, background services and protocol adapters of one shard, for as long as this node leads it. */
+/** The broker and background services of one shard, for as long as this node leads it. */
 final class ShardServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
+    private static final long SWEEP_MS = 10_000;
+
     private final Broker broker;
     private final LocalShard local;
-    private final RemotingServer remoting;
-    private final @Nullable GrpcServer grpc;
-    private final @Nullable MqttServer mqtt;
+    private final ShardAdapters adapters;
     /** The actions that close the opened resources, in reverse order of opening. */
     private final Deque<Runnable> closers;
 
@@ -59,7 +46,7 @@ final class ShardServer implements AutoCloseable {
     }
 
     /**
-     * Starts a shard that is not running yet, and opens its ports.
+     * Starts a shard that is not running yet, and serves it through the adapters.
      *
      * @param shard owned by the server from now on; closed if this method throws
      * @param replies holds completed responses until the shard's listener passes them to the network layer after each
@@ -104,44 +91,27 @@ final class ShardServer implements AutoCloseable {
         this.broker = broker;
         this.closers = closers;
         ServerConfig serverConfig = plan.config();
-        ServerTls tls = plan.remoting().tls();
-        Supplier<EventLoops> sharedPorts = cluster.sharedPorts();
-        EventLoops loops = sharedPorts == null ? runtime.loops() : sharedPorts.get();
-        RemotingListeners listeners = RemotingListeners.bind(plan.remoting(), loops);
-        closers.push(listeners::close);
+        this.adapters = cluster.adapters().get();
         var identity = ShardIdentity.of(
                 plan.remoting().clusterName(),
                 plan.remoting().brokerName(),
                 plan.remoting().advertisedHost(),
-                listeners.brokerPort(),
+                adapters.remoting().brokerPort(),
                 EngineSettings.creation(serverConfig));
         local = runtime.node().lead(plan.number(), broker, identity);
         closers.push(local::close);
-        remoting = RemotingServer.start(
-                listeners, ShardMessaging.of(local), runtime.services().admin().on(local));
-        closers.push(remoting::close);
-        Tunnels tunnels = local.service(Tunnels.class);
-        tunnels.listen(RemotingGateway.PROTOCOL, remoting::adopt);
-        NodeAdmin admin = runtime.services().admin();
-        AdminExecutor adminExecutor = local.service(AdminExecutor.class);
-        initializeMetadata(serverConfig, adminExecutor, admin, cluster);
-        EventLoops grpcLoops = plan.grpc().port() == 0 ? runtime.loops() : loops; // only fixed ports are shared
-        grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, grpcLoops) : null;
-        if (grpc != null) {
-            closers.push(grpc::close);
-            tunnels.listen(GrpcGateway.PROTOCOL, grpc::adopt);
-        }
-        mqtt = serverConfig.get(ServerSetting.MQTT_ENABLED)
-                ? MqttServer.start(
-                        EngineSettings.mqtt(serverConfig, tls),
-                        local,
-                        runtime.services().messaging(),
-                        sharedPorts == null ? null : loops.serverChannels())
-                : null;
-        if (mqtt != null) {
-            closers.push(mqtt::close);
-        }
-        closers.push(runtime.services().settings().subscribe(this::setConnectionLimits));
+        closers.push(() -> adapters.resign(local));
+        initializeMetadata(
+                serverConfig,
+                local.service(AdminExecutor.class),
+                runtime.services().admin(),
+                cluster);
+        adapters.serve(local);
+        closers.push(runtime.services().settings().subscribe(adapters::setLimits));
+        sweep(); // once at startup, so that its lambdas are included in the class data archive
+        Future<?> sweeps =
+                runtime.loops().group().scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+        closers.push(() -> sweeps.cancel(false));
         if (cluster.first() == null) {
             runtime.services().startBackgroundWork(local);
         }
@@ -149,14 +119,9 @@ final class ShardServer implements AutoCloseable {
         logAccessWarnings(serverConfig, broker);
     }
 
-    private void setConnectionLimits(ServerConfig config) {
-        remoting.setLimits(EngineSettings.limits(config));
-        if (grpc != null) {
-            grpc.setLimits(config.get(ServerSetting.CONNECTIONS_MAX), EngineSettings.sendRate(config));
-        }
-        if (mqtt != null) {
-            mqtt.setLimits(config.get(ServerSetting.CONNECTIONS_MAX), config.get(ServerSetting.STALL_TIMEOUT));
-        }
+    private void sweep() {
+        broker.removeExpired();
+        broker.traffic().sampleTotals();
     }
 
     /**
@@ -204,47 +169,8 @@ final class ShardServer implements AutoCloseable {
         }
     }
 
-    private static GrpcServer openGrpc(GrpcSettings settings, LocalShard shard, EventLoops loops) {
-        try {
-            return GrpcServer.start(settings, ShardMessaging.of(shard), loops);
-        } catch (IllegalArgumentException unusable) {
-            throw new SettingException(ServerSetting.GRPC_CERTIFICATE.key() + ", " + ServerSetting.GRPC_KEY.key() + ": "
-                    + unusable.getMessage());
-        }
-    }
-
     Broker broker() {
         return broker;
-    }
-
-    int nameServerPort() {
-        return remoting.nameServerPort();
-    }
-
-    int brokerPort() {
-        return remoting.brokerPort();
-    }
-
-    /** Returns the gRPC port, or 0 if gRPC is disabled. */
-    int grpcPort() {
-        return grpc == null ? 0 : grpc.port();
-    }
-
-    /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
-    List<Integer> mqttPorts() {
-        return mqtt == null ? List.of() : mqtt.ports();
-    }
-
-    /** Returns all addresses that the server listens on. */
-    List<InetSocketAddress> addresses() {
-        List<InetSocketAddress> addresses = new ArrayList<>(remoting.addresses());
-        if (grpc != null) {
-            addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), grpc.port()));
-        }
-        mqttPorts()
-                .forEach(port ->
-                        addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
-        return addresses;
     }
 
     /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
@@ -252,19 +178,16 @@ final class ShardServer implements AutoCloseable {
         return broker.stats().stoppedReason() == null;
     }
 
-    /**
-     * Closes client connections after a leader change. This makes RocketMQ clients retry on the new leader, whereas
-     * they would treat an error response as final. Thread-safe.
-     */
-    void closeClientConnections() {
-        local.node().router().shard(local.number()).resign(local);
-        remoting.disconnectClients();
-        if (grpc != null) {
-            grpc.disconnectClients();
-        }
+    ShardAdapters adapters() {
+        return adapters;
     }
 
-    /** Stops accepting clients, flushes accepted writes, and releases the ports and the data directory. */
+    /** See {@link ShardAdapters#disconnectClients}. */
+    void closeClientConnections() {
+        adapters.disconnectClients(local);
+    }
+
+    /** Stops accepting clients, flushes accepted writes, and releases the data directory. */
     @Override
     public void close() {
         broker.stopDelivery();

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open shard of a server without a cluster. The server's other shards read this shard's metadata and log through
@@ -31,6 +32,7 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
     private final ShardLog log;
     private final Shard shard;
     private final CommittedReplies replies = new CommittedReplies();
+    private @Nullable ShardAdapters adapters;
 
     /** Recovers the shard's log. */
     StandaloneShard(NodeRuntime runtime, ShardServer.Plan plan) throws IOException {
@@ -61,7 +63,7 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
                 List.copyOf(others),
                 number() == 0 ? null : all.get(0),
                 new StandaloneCluster(runtime.inspector()),
-                null);
+                () -> adapters = new ShardAdapters(runtime, plan, null));
         return ShardServer.start(runtime, plan, shard, replies, view);
     }
 
@@ -110,8 +112,11 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
         return new ShardReads(log::log, log::catalog, () -> true);
     }
 
-    /** Closes the log, unless this shard's {@link ShardServer} has already closed it. */
+    /** Closes the ports and the log, unless this shard's {@link ShardServer} has already closed them. */
     void close() {
+        if (adapters != null) {
+            adapters.close();
+        }
         shard.close();
     }
 }

@@ -1,9 +1,11 @@
 package io.ternmq.server;
 
+import io.ternmq.grpc.GrpcServer;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.RecoveryReport;
+import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
@@ -96,7 +98,8 @@ public final class TernServer implements AutoCloseable {
             }
             // Shard 0 starts first, because it stores the user accounts.
             opened.forEach(shard -> serving.add(shard.serve(runtime, opened)));
-            gateways = NodeGateways.open(serverConfig, runtime, serving.get(0).brokerPort(), List.of());
+            gateways = NodeGateways.open(
+                    serverConfig, runtime, serving.get(0).adapters().remoting().brokerPort(), List.of());
             http = httpStart.await();
         } catch (IOException | RuntimeException | Error startFailure) {
             httpStart.abort();
@@ -119,16 +122,16 @@ public final class TernServer implements AutoCloseable {
     }
 
     public int nameServerPort() {
-        return first.nameServerPort();
+        return first.adapters().remoting().nameServerPort();
     }
 
     public int brokerPort() {
-        return first.brokerPort();
+        return first.adapters().remoting().brokerPort();
     }
 
     /** Returns the gRPC port, or 0 if gRPC is disabled. */
     public int grpcPort() {
-        return first.grpcPort();
+        return first.adapters().grpc().map(GrpcServer::port).orElse(0);
     }
 
     /** Returns the HTTP ports in the configured order; empty if HTTP is disabled. */
@@ -138,16 +141,21 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
     public List<Integer> mqttPorts() {
-        return first.mqttPorts();
+        return first.adapters().mqtt().map(MqttServer::ports).orElse(List.of());
     }
 
     /** Returns all addresses that the server listens on. */
     public List<InetSocketAddress> addresses() {
         List<InetSocketAddress> addresses = new ArrayList<>();
-        shards.forEach(shard -> addresses.addAll(shard.addresses()));
-        httpPorts()
-                .forEach(port ->
-                        addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
+        List<Integer> ports = new ArrayList<>();
+        for (ShardServer shard : shards) {
+            addresses.addAll(shard.adapters().remoting().addresses());
+            shard.adapters().grpc().ifPresent(grpc -> ports.add(grpc.port()));
+        }
+        ports.addAll(mqttPorts());
+        ports.addAll(httpPorts());
+        ports.forEach(
+                port -> addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
         return addresses;
     }
 

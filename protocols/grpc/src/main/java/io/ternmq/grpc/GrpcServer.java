@@ -3,7 +3,9 @@ package io.ternmq.grpc;
 import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
+import io.grpc.HandlerRegistry;
 import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
@@ -18,11 +20,11 @@ import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
 import io.ternmq.node.gateway.ShardDialer;
-import io.ternmq.node.messaging.ShardMessaging;
-import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.limit.ClientThrottles;
-import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.limit.RateLimitedLog;
@@ -33,18 +35,16 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
-import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves RocketMQ v5 gRPC clients, of one shard or as a gateway, on the node's event loops and no other threads. */
+/**
+ * Serves RocketMQ v5 gRPC clients, as a gateway or of one shard whenever this node leads it. Uses the node's
+ * event loops and no other threads.
+ */
 public final class GrpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
 
@@ -68,57 +68,44 @@ public final class GrpcServer implements AutoCloseable {
     private final Map<EventLoop, CallLoop> loops = new ConcurrentHashMap<>();
     private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
     private final AtomicInteger connectionCount = new AtomicInteger();
-    private volatile boolean isClosing;
+    private volatile boolean isAccepting;
     private volatile Rate sendRate;
     private volatile int connectionsMax;
     private final MemoryLimit memory;
-    private final Host host;
-    private final EpochClock clock;
-    private final Authenticator authentication;
-    private final TlsOrPlain negotiator;
+    private final GrpcSettings settings;
+    private final Node node;
+    private final InboundBytes inbound;
+    private final CallLimiter calls;
     private final Server server;
+    private boolean isStarted;
     private volatile @Nullable ServerChannel listener;
 
-    /**
-     * The shard or the node that a server runs on.
-     *
-     * @param charge charges a connection's bytes, and returns null or the reason why they do not fit
-     */
-    private record Host(
-            MemoryAccount memory,
-            IntFunction<@Nullable String> charge,
-            IntConsumer release,
-            EpochClock clock,
-            Authenticator authentication,
-            Executor background) {}
+    /** All that belongs to the current leadership; null while there is none. */
+    private volatile @Nullable ServerServiceDefinition service;
 
-    private GrpcServer(
-            GrpcSettings settings,
-            Host host,
-            Function<InboundBytes, ServerServiceDefinition> service,
-            EventLoops eventLoops) {
+    /** Creates a server that binds its port when it first serves. */
+    public GrpcServer(GrpcSettings settings, Node node, EventLoops eventLoops) {
 
         this.sendRate = settings.sendRate();
         this.connectionsMax = settings.limits().connectionsMax();
         this.memory = new MemoryLimit(
-                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), host.memory());
-        this.host = host;
-        this.clock = host.clock();
-        this.authentication = host.authentication();
-        RateLimitedLog warnings = new RateLimitedLog(LOG, host.clock());
+                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), node.memory());
+        this.settings = settings;
+        this.node = node;
+        RateLimitedLog warnings = new RateLimitedLog(LOG, node.clock());
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
         this.eventLoops = eventLoops;
         for (EventLoop loop : eventLoops.loops()) {
             loops.put(loop, new CallLoop(loop, settings.limits().stalledMs()));
         }
-        this.negotiator = new TlsOrPlain(
-                new TlsContexts(settings.tls(), clock),
+        var negotiator = new TlsOrPlain(
+                new TlsContexts(settings.tls(), node.clock()),
                 settings.tls().isRequired(),
-                host.background(),
+                node::offload,
                 this::onNewConnection);
         GrpcLimits limits = settings.limits();
-        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), host.memory());
-        CallLimiter calls = new CallLimiter(limits.callsMax(), host.memory());
+        this.inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), node.memory());
+        this.calls = new CallLimiter(limits.callsMax(), node.memory());
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
@@ -139,56 +126,47 @@ public final class GrpcServer implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .addService(service.apply(inbound))
+                .fallbackHandlerRegistry(new CurrentService())
                 .build();
     }
 
     /**
-     * Starts the server.
+     * Serves the shard until {@link #resign}.
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
-    public static GrpcServer start(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
-        var host = new Host(
-                messaging.memory(),
-                messaging::chargeConnection,
-                messaging::releaseConnection,
-                messaging.clock(),
-                messaging.authentication(),
-                messaging::offload);
-        return listen(
-                settings,
-                new GrpcServer(
-                        settings, host, inbound -> MessagingMethods.define(settings, messaging, inbound), eventLoops));
+    public void serve(Messaging messaging, LocalShard shard) {
+        serve(MessagingMethods.define(settings, messaging, messaging.on(shard), inbound));
     }
 
     /**
-     * Starts a gateway server, which forwards calls to all shards.
+     * Serves as a gateway, which forwards calls to all shards.
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
-    public static GrpcServer startGateway(GrpcSettings settings, ShardDialer dialer, EventLoops eventLoops) {
-        var host = new Host(
-                dialer.memory(),
-                dialer::chargeConnection,
-                dialer::releaseConnection,
-                dialer.clock(),
-                dialer.authentication(),
-                dialer::offload);
-        var advertised = RouteHandlers.endpoints(settings.advertisedHost(), settings.port());
-        return listen(
-                settings,
-                new GrpcServer(settings, host, inbound -> GrpcGateway.define(dialer, advertised, inbound), eventLoops));
+    public void serve(ShardDialer dialer) {
+        serve(GrpcGateway.define(dialer, RouteHandlers.endpoints(settings.advertisedHost(), settings.port()), inbound));
     }
 
-    private static GrpcServer listen(GrpcSettings settings, GrpcServer started) {
+    private void serve(ServerServiceDefinition definition) {
+        service = definition;
+        isAccepting = true;
         try {
-            started.server.start();
-            return started;
+            if (!isStarted) {
+                server.start();
+                isStarted = true;
+            }
         } catch (IOException e) {
-            started.close();
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new CannotListenException(settings.host(), settings.port(), cause);
+            throw new CannotListenException(
+                    settings.host(), settings.port(), Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    private final class CurrentService extends HandlerRegistry {
+        @Override
+        public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+            ServerServiceDefinition current = service;
+            return current == null ? null : current.getMethod(name);
         }
     }
 
@@ -196,7 +174,10 @@ public final class GrpcServer implements AutoCloseable {
     public void setLimits(int newConnectionsMax, Rate rate) {
         connectionsMax = newConnectionsMax;
         sendRate = rate;
-        connections.keySet().forEach(connection -> connection.throttles().setSendRate(rate, clock.time()));
+        connections
+                .keySet()
+                .forEach(connection ->
+                        connection.throttles().setSendRate(rate, node.clock().time()));
     }
 
     private ServerChannel newListener() {
@@ -215,12 +196,32 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Closes all current and future connections so that clients fail over to another node. Later responses are
-     * discarded. Non-blocking; callable from any thread.
+     * Tells the clients to make further calls on new connections. Call it again until it returns true, which means that
+     * only long polls and streams are left.
+     */
+    public boolean retire() {
+        if (isAccepting) {
+            isAccepting = false;
+            connections.keySet().forEach(GrpcConnection::goAway);
+            return connections.isEmpty();
+        }
+        return !calls.hasShortCalls();
+    }
+
+    /**
+     * Closes the current and future connections of this leadership, so that clients fail over to another node. Later
+     * responses are discarded. Non-blocking; callable from any thread.
      */
     public void disconnectClients() {
-        isClosing = true;
+        isAccepting = false;
         connections.keySet().forEach(GrpcConnection::close);
+    }
+
+    /** Closes the connections; the port stays open. In-flight calls get no response. */
+    public void resign() {
+        disconnectClients();
+        eventLoops.awaitPoll();
+        service = null;
     }
 
     /** Stops accepting connections, then closes all open ones. In-flight calls get no response. */
@@ -242,15 +243,17 @@ public final class GrpcServer implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
     private Attributes onNewConnection(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
-        ClientThrottles throttles = new ClientThrottles(sendRate, clock.time());
-        GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
+        ClientThrottles throttles = new ClientThrottles(sendRate, node.clock().time());
+        GrpcConnection connection =
+                new GrpcConnection(channel, loop, throttles, memory.newShare(), node.authentication());
         connections.put(connection, true);
-        throttles.setSendRate(sendRate, clock.time()); // in case the rate changed before the connection was registered
-        boolean isCharged = host.charge().apply(CONNECTION_BYTES) == null;
+        throttles.setSendRate(
+                sendRate, node.clock().time()); // in case the rate changed before the connection was registered
+        boolean isCharged = node.memory().chargeConnection(CONNECTION_BYTES) == null;
         if (!isCharged) {
             connection.close();
         }
-        if (connectionCount.incrementAndGet() > connectionsMax || isClosing) {
+        if (connectionCount.incrementAndGet() > connectionsMax || !isAccepting) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {
@@ -258,7 +261,7 @@ public final class GrpcServer implements AutoCloseable {
             connection.memory().close();
             connectionCount.decrementAndGet();
             if (isCharged) {
-                host.release().accept(CONNECTION_BYTES);
+                node.memory().releaseConnection(CONNECTION_BYTES);
             }
         });
         return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();

@@ -20,6 +20,7 @@ import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.send.SendHandler;
 import io.ternmq.grpc.transaction.EndTransactionHandler;
 import io.ternmq.grpc.transaction.RecallHandler;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.ShardMessaging;
 import java.util.function.BiConsumer;
 
@@ -28,20 +29,24 @@ final class MessagingMethods {
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     private final GrpcSettings settings;
+    private final Messaging allShards;
     private final ShardMessaging messaging;
     private final InboundBytes inbound;
     private final ClientSessions sessions;
 
-    private MessagingMethods(GrpcSettings settings, ShardMessaging messaging, InboundBytes inbound) {
+    private MessagingMethods(
+            GrpcSettings settings, Messaging allShards, ShardMessaging messaging, InboundBytes inbound) {
         this.settings = settings;
+        this.allShards = allShards;
         this.messaging = messaging;
         this.inbound = inbound;
         this.sessions = new ClientSessions(
                 settings.limits().sessionsMax(), settings.limits().roleCharsMax());
     }
 
-    static ServerServiceDefinition define(GrpcSettings settings, ShardMessaging messaging, InboundBytes inbound) {
-        MessagingMethods methods = new MessagingMethods(settings, messaging, inbound);
+    static ServerServiceDefinition define(
+            GrpcSettings settings, Messaging allShards, ShardMessaging messaging, InboundBytes inbound) {
+        MessagingMethods methods = new MessagingMethods(settings, allShards, messaging, inbound);
         methods.clients();
         methods.routes();
         methods.sends();
@@ -68,8 +73,8 @@ final class MessagingMethods {
     }
 
     private void sends() {
-        SendHandler sends = new SendHandler(
-                messaging, settings.brokerName(), inbound, new TransactionProducers(messaging, sessions));
+        SendHandler sends =
+                new SendHandler(allShards, messaging, inbound, new TransactionProducers(messaging, sessions));
 
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
         add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(messaging)::end);

@@ -29,7 +29,6 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
@@ -113,9 +112,8 @@ final class GrpcFixture implements AutoCloseable {
         node = Node.standalone(
                 broker,
                 ShardIdentity.of("", settings.brokerName(), settings.advertisedHost(), settings.port(), creation));
-        var unused = new Messaging(node);
-        server = GrpcServer.start(
-                settings, ShardMessaging.of(node.router().metadata().local()), loops);
+        server = new GrpcServer(settings, node, loops);
+        server.serve(new Messaging(node), node.router().metadata().local());
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);
     }

@@ -41,6 +41,7 @@ final class MqttAdministration implements ShardMqtt.Running {
     private static final long LOAD_WAIT_MS = 20;
 
     private final EventLoop loop;
+    private final Future<Boolean> ended;
     private final Supplier<MqttConnections> server;
     private final Supplier<@Nullable MqttConnections> serverIfUsed;
     private final List<String> addresses;
@@ -51,10 +52,12 @@ final class MqttAdministration implements ShardMqtt.Running {
      */
     MqttAdministration(
             EventLoop loop,
+            Future<Boolean> ended,
             Supplier<MqttConnections> server,
             Supplier<@Nullable MqttConnections> serverIfUsed,
             List<String> addresses) {
         this.loop = loop;
+        this.ended = ended;
         this.server = server;
         this.serverIfUsed = serverIfUsed;
         this.addresses = List.copyOf(addresses);
@@ -177,9 +180,9 @@ final class MqttAdministration implements ShardMqtt.Running {
     private <T> T onLoop(long timeoutS, Consumer<Callback<T>> step) {
         var result = new CompletableFuture<T>();
         Callback<T> callback = Callback.of(result::complete, result::completeExceptionally);
-        // A closing shard waits for its admin calls, so a call must stop waiting once the loop has stopped.
-        GenericFutureListener<Future<Object>> stopped = end -> callback.onUnknown("MQTT has stopped on this node");
-        loop.terminationFuture().addListener(stopped);
+        // A closing shard waits for its admin calls, so a call must stop waiting once the leadership has ended.
+        GenericFutureListener<Future<Boolean>> stopped = end -> callback.onUnknown("MQTT has stopped on this node");
+        ended.addListener(stopped);
         try {
             loop.execute(() -> {
                 try {
@@ -199,7 +202,7 @@ final class MqttAdministration implements ShardMqtt.Running {
             Thread.currentThread().interrupt();
             throw new RejectedException(ErrorCode.OUTCOME_UNKNOWN, "the server is stopping");
         } finally {
-            loop.terminationFuture().removeListener(stopped);
+            ended.removeListener(stopped);
         }
     }
 }

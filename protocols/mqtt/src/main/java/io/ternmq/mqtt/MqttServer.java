@@ -19,6 +19,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
@@ -31,18 +33,20 @@ import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves MQTT clients on a single event loop. Its state is created lazily on the first connection, or at startup if
- * there are persistent sessions to resume.
+ * Serves MQTT clients on an event loop of its own, whenever this node leads the metadata shard. The state of a
+ * leadership is created on its first connection, or at once if there are persistent sessions to resume.
  */
 public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
@@ -57,63 +61,53 @@ public final class MqttServer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 2_000;
 
     private final MqttSettings settings;
-    private final LocalShard shard;
+    private final @Nullable ChannelFactory<? extends ServerChannel> sharedListeners;
     private final Messaging messaging;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final TlsDetector tls;
-    private final Tunnels tunnels;
-    private final ShardMqtt administration;
-    private final List<Channel> listeners = new ArrayList<>();
-    /** Null until first needed. Confined to the event loop. */
-    private @Nullable MqttConnections mqttConnections;
-
+    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Leadership leadership;
     private volatile MqttConnectionLimits limits;
 
-    private MqttServer(MqttSettings settings, LocalShard shard, Messaging messaging) {
+    /** @param sharedListeners creates the listeners of fixed ports that the node keeps open; null if it keeps none */
+    public MqttServer(
+            MqttSettings settings,
+            Messaging messaging,
+            @Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
         this.settings = settings;
         this.limits = settings.connections();
-        this.shard = shard;
         this.messaging = messaging;
-        this.administration = shard.service(ShardMqtt.class);
-        this.tunnels = shard.service(Tunnels.class);
-        var node = shard.node();
+        this.sharedListeners = sharedListeners;
+        var node = messaging.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
         this.loop = (EventLoop) group.iterator().next();
+        EventLoops.sleepLonger(group);
         RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
         this.tls =
                 new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> warnings.warn("plain text", line));
     }
 
     /**
-     * Starts the server.
+     * Serves the metadata shard until {@link #resign}, and binds the ports unless they are bound.
      *
-     * @param sharedListeners creates the listeners of fixed ports that the node keeps open; null if it keeps none
      * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */
-    public static MqttServer start(
-            MqttSettings settings,
-            LocalShard shard,
-            Messaging messaging,
-            @Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
-        MqttServer server = new MqttServer(settings, shard, messaging);
-        try {
-            if (PubSub.hasState(shard)) {
-                server.loop.submit(server::connections).syncUninterruptibly();
-            }
-            server.listen(sharedListeners);
-            server.tunnels.listen(Tunnels.MQTT, server::adopt);
-            String host = shard.identity().address().replaceFirst("\\d+$", "");
-            List<String> addresses =
-                    server.ports().stream().map(port -> host + port).toList();
-            server.administration.set(
-                    new MqttAdministration(server.loop, server::connections, () -> server.mqttConnections, addresses));
-            return server;
-        } catch (RuntimeException failure) {
-            server.close();
-            throw failure;
+    public void serve(LocalShard shard) {
+        var current = new Leadership(shard);
+        leadership = current;
+        if (PubSub.hasState(shard)) {
+            loop.submit(current::connections).syncUninterruptibly();
         }
+        if (listeners.isEmpty()) {
+            listen();
+        }
+        current.tunnels.listen(Tunnels.MQTT, this::adopt);
+        String host = shard.identity().address().replaceFirst("\\d+$", "");
+        List<String> addresses = ports().stream().map(port -> host + port).toList();
+        current.administration.set(new MqttAdministration(
+                loop, current.ended, current::connections, () -> current.connections, addresses));
     }
 
     /** Changes the connection count and stall limits of open and future connections. Thread-safe. */
@@ -124,27 +118,23 @@ public final class MqttServer implements AutoCloseable {
         }
         limits = newLimits;
         loop.execute(() -> {
-            if (mqttConnections != null) {
-                mqttConnections.setLimits(newLimits);
+            Leadership current = leadership;
+            if (current != null && current.connections != null) {
+                current.connections.setLimits(newLimits);
             }
         });
     }
 
-    private MqttConnections connections() {
-        MqttConnections current = mqttConnections;
+    private void initialize(Channel channel) {
+        Leadership current = leadership;
         if (current == null) {
-            PubSub pubSub = new PubSub(shard, loop, settings.isExposed(), settings.topics());
-            MqttConnections created =
-                    new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
-            Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
-            mqttConnections = created;
-            current = created;
+            var unused = channel.close();
+        } else {
+            PacketReader.addTo(channel, current.connections());
         }
-        return current;
     }
 
-    private void listen(@Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
-        EventLoops.sleepLonger(group);
+    private void listen() {
         int highBytes = settings.connections().writeHighBytes();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
@@ -160,7 +150,7 @@ public final class MqttServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channel.pipeline().addLast(tls.newHandler());
-                        PacketReader.addTo(channel, connections());
+                        initialize(channel);
                     }
                 });
         ChannelFactory<ServerChannel> sockets =
@@ -187,7 +177,7 @@ public final class MqttServer implements AutoCloseable {
         tunnel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                PacketReader.addTo(channel, connections());
+                initialize(channel);
             }
         });
         var unused = loop.register(tunnel);
@@ -204,18 +194,72 @@ public final class MqttServer implements AutoCloseable {
                 .toList();
     }
 
-    /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
+    /**
+     * Closes the connections. In-flight requests get no response. Ports that the node does not keep open are released,
+     * because the next leader may run on the same machine.
+     */
+    public void resign() {
+        Leadership last = leadership;
+        leadership = null;
+        if (sharedListeners == null || settings.fallsBackToFreePort()) {
+            closeListeners();
+        }
+        if (last != null) {
+            last.administration.set(null);
+            last.tunnels.stopListening(Tunnels.MQTT);
+            loop.submit(last::end).awaitUninterruptibly();
+            EventLoops.awaitPoll(group); // so that its last writes reach the shard before that closes
+        }
+    }
+
+    private void closeListeners() {
+        listeners.forEach(channel -> channel.close().syncUninterruptibly());
+        listeners.clear();
+    }
+
     @Override
     public void close() {
-        administration.set(null);
-        tunnels.stopListening(Tunnels.MQTT);
-        listeners.forEach(channel -> channel.close().syncUninterruptibly());
-        loop.submit(() -> {
-                    if (mqttConnections != null) {
-                        mqttConnections.close();
-                    }
-                })
-                .awaitUninterruptibly();
+        closeListeners();
+        resign();
         group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+
+    /** All that belongs to one leadership. Its methods run on the event loop. */
+    private final class Leadership {
+        final LocalShard shard;
+        final Tunnels tunnels;
+        final ShardMqtt administration;
+        final Promise<Boolean> ended = ImmediateEventExecutor.INSTANCE.newPromise();
+
+        @Nullable
+        MqttConnections connections;
+
+        Leadership(LocalShard shard) {
+            this.shard = shard;
+            this.tunnels = shard.service(Tunnels.class);
+            this.administration = shard.service(ShardMqtt.class);
+        }
+
+        MqttConnections connections() {
+            if (ended.isDone()) {
+                throw new RejectedException(ErrorCode.STOPPED, "MQTT has stopped on this node");
+            }
+            if (connections == null) {
+                var pubSub = new PubSub(shard, loop, settings.isExposed(), settings.topics());
+                connections =
+                        new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
+                Future<?> sweeps =
+                        loop.scheduleWithFixedDelay(connections::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+                ended.addListener(done -> sweeps.cancel(false));
+            }
+            return connections;
+        }
+
+        void end() {
+            ended.setSuccess(true);
+            if (connections != null) {
+                connections.close();
+            }
+        }
     }
 }

@@ -187,7 +187,7 @@ final class MqttFixture implements AutoCloseable {
         copies.forEach(copy -> handles.add(copy.newHandle()));
         Node node = node(handles);
         led = lead(node, 0);
-        return MqttServer.start(
+        var started = new MqttServer(
                 new MqttSettings(
                         "127.0.0.1",
                         false,
@@ -197,9 +197,10 @@ final class MqttFixture implements AutoCloseable {
                         connections,
                         limits,
                         topics),
-                led,
                 new Messaging(node),
                 null);
+        started.serve(led);
+        return started;
     }
 
     private Node node(List<ShardHandle> handles) {

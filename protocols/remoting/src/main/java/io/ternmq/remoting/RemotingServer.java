@@ -3,11 +3,14 @@ package io.ternmq.remoting;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
-import io.ternmq.node.admin.ShardPortAdmin;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.gateway.ShardDialer;
-import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.admin.AdminExchanges;
@@ -19,116 +22,178 @@ import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves RocketMQ remoting clients of one shard. Every port handles both name server and broker
- * requests.
+ * Serves the RocketMQ remoting clients of one shard, whenever this node leads it. Every port handles both name server
+ * and broker requests. Thread-safe; methods that wait for the event loops must not run on one.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed registration or close surfaces as a closed connection.
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
-    private static final long IDLE_CHECK_MS = 10_000;
 
-    private final RemotingListeners listeners;
+    /** Older clients and admin tools use the VIP channel, whose port is the broker port minus this value. */
+    private static final int VIP_PORT_OFFSET = 2;
+
+    private static final int FREE_PORT_TRIES = 20;
+
+    private final RemotingSettings settings;
+    private final Messaging messaging;
+    private final NodeAdmin admin;
+    private final EventLoops loops;
     private final AdmissionControl admissionControl;
-    private final Future<?> idleCheck;
-    private final Consumer<Channel> initializer;
-    private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
+    private final RateLimitedLog warnings;
+    private final TlsDetector tls;
+    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private int brokerPort;
 
-    private RemotingServer(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
-        this.listeners = listeners;
-        RemotingSettings settings = listeners.settings();
+    /** All that belongs to the current leadership; empty while there is none. */
+    private volatile Map<EventLoop, LoopContext> contexts = Map.of();
 
-        RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
-        RemotingContext access = new RemotingContext(messaging);
-        admissionControl = new AdmissionControl(settings.limits(), messaging);
-        NameCache names = new NameCache();
-        for (EventLoop loop : listeners.loops().loops()) {
-            LoopContext context = new LoopContext(
-                    loop,
-                    admissionControl,
-                    new Dispatcher(
-                            RequestTable.forLoop(access, new AdminExchanges(admin), names),
-                            messaging.authentication(),
-                            warnings),
-                    messaging);
-            contexts.put(loop, context);
-        }
-        // Run once at startup, so that its lambdas are included in the class data archive.
-        messaging.sweep();
-        idleCheck = listeners
-                .loops()
-                .group()
-                .scheduleWithFixedDelay(messaging::sweep, IDLE_CHECK_MS, IDLE_CHECK_MS, TimeUnit.MILLISECONDS);
-        var tls = new TlsDetector(
-                settings.tls(), messaging::timeMs, messaging::offload, line -> warnings.warn("plain text", line));
-        this.initializer = channel -> {
-            LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
-            var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
-            if (ShardDialer.Origin.of(channel) == null) { // the gateway has already terminated the client's TLS
-                channel.pipeline().addLast(tls.newHandler(false, admissionControl::admitTls));
-            }
-            channel.pipeline().addLast(decoder, new RemotingConnectionHandler(context, decoder, warnings));
-        };
-        listeners.accept(initializer);
+    private RemotingServer(RemotingSettings settings, Messaging messaging, NodeAdmin admin, EventLoops loops) {
+        Node node = messaging.node();
+        var log = new RateLimitedLog(LOG, node::timeMs);
+        this.settings = settings;
+        this.messaging = messaging;
+        this.admin = admin;
+        this.loops = loops;
+        this.admissionControl = new AdmissionControl(settings.limits(), node.memory());
+        this.warnings = log;
+        this.tls = new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> log.warn("plain text", line));
     }
 
-    /** Serves a tunnel from a gateway like an accepted connection. Callable from any thread. */
+    /**
+     * Binds all ports, or none if one fails. Connections wait in the backlog until the first call of {@link #serve}.
+     *
+     * @throws CannotListenException if a port is in use or the address is not local
+     */
+    public static RemotingServer open(
+            RemotingSettings settings, Messaging messaging, NodeAdmin admin, EventLoops loops) {
+        for (int tries = 1; ; tries++) {
+            var server = new RemotingServer(settings, messaging, admin, loops);
+            try {
+                server.bindAll();
+                return server;
+            } catch (CannotListenException e) {
+                server.close();
+                if (settings.brokerPort() != 0 || tries == FREE_PORT_TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void bindAll() {
+        brokerPort = listen(settings.brokerPort());
+        listen(brokerPort - VIP_PORT_OFFSET);
+        if (nameServerPort() != brokerPort && nameServerPort() != brokerPort - VIP_PORT_OFFSET) {
+            listen(nameServerPort());
+        }
+    }
+
+    /** Returns the bound port, which is ephemeral if {@code port} is 0. */
+    private int listen(int port) {
+        Channel listener = loops.listen(settings.host(), port, settings.limits().waterMark(), false, this::initialize);
+        listeners.add(listener);
+        return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    private void initialize(Channel channel) {
+        LoopContext context = contexts.get(channel.eventLoop());
+        if (context == null) {
+            channel.close();
+            return;
+        }
+        var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
+        if (ShardDialer.Origin.of(channel) == null) { // the gateway has already terminated the client's TLS
+            channel.pipeline().addLast(tls.newHandler(false, admissionControl::admitTls));
+        }
+        channel.pipeline().addLast(decoder, new RemotingConnectionHandler(context, decoder, warnings));
+    }
+
+    /** Serves a tunnel from a gateway like an accepted connection. */
     public void adopt(Channel tunnel) {
         tunnel.config()
-                .setAllocator(listeners.loops().allocator())
-                .setWriteBufferWaterMark(listeners.settings().limits().waterMark());
+                .setAllocator(loops.allocator())
+                .setWriteBufferWaterMark(settings.limits().waterMark());
         tunnel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                initializer.accept(channel);
+                initialize(channel);
             }
         });
-        var unused = listeners.loops().group().register(tunnel);
+        loops.group().register(tunnel);
     }
 
-    /** Serves the shard on the listeners, and closes them when it is closed. */
-    public static RemotingServer start(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
-        return new RemotingServer(listeners, messaging, admin);
+    /** Serves the shard until {@link #resign}. */
+    public void serve(LocalShard shard) {
+        var context = new RemotingContext(messaging.on(shard));
+        var exchanges = new AdminExchanges(admin.on(shard));
+        var names = new NameCache();
+        Map<EventLoop, LoopContext> created = new HashMap<>();
+        for (EventLoop loop : loops.loops()) {
+            var dispatcher = new Dispatcher(
+                    RequestTable.forLoop(context, exchanges, names),
+                    messaging.node().authentication(),
+                    warnings);
+            created.put(loop, new LoopContext(loop, admissionControl, dispatcher, context.messaging()));
+        }
+        contexts = created;
+        listeners.forEach(listener -> listener.config().setAutoRead(true));
     }
 
-    /** Changes the limits of open and future connections, except their frame and buffer sizes. Thread-safe. */
+    /** Changes the limits of open and future connections, except their frame and buffer sizes. */
     public void setLimits(RemotingLimits limits) {
         admissionControl.setLimits(limits);
     }
 
     public int brokerPort() {
-        return listeners.brokerPort();
+        return brokerPort;
     }
 
     public int nameServerPort() {
-        return listeners.nameServerPort();
+        return settings.nameServerPort() == 0 ? brokerPort : settings.nameServerPort();
     }
 
     public List<InetSocketAddress> addresses() {
-        return listeners.addresses();
+        return listeners.stream()
+                .map(listener -> (InetSocketAddress) listener.localAddress())
+                .toList();
     }
 
     /**
-     * Closes all current and future connections so that clients fail over to another node. Later responses are
-     * discarded. Non-blocking; callable from any thread.
+     * Stops taking requests, and lets go of each connection once its requests have their responses. Call it again until
+     * it returns true, which means that no connection is left.
+     */
+    public boolean retire() {
+        return contexts.values().stream().map(LoopContext::retire).reduce(true, Boolean::logicalAnd);
+    }
+
+    /**
+     * Closes the current and future connections of this leadership, so that clients fail over to another node. Later
+     * responses are discarded. Does not block.
      */
     public void disconnectClients() {
         contexts.values().forEach(LoopContext::disconnectClients);
     }
 
-    /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
+    /** Closes the connections; the ports stay open. In-flight requests get no response. */
+    public void resign() {
+        Map<EventLoop, LoopContext> ended = contexts;
+        contexts = Map.of();
+        ended.values().forEach(LoopContext::close);
+    }
+
     @Override
     public void close() {
-        listeners.close();
-        idleCheck.cancel(false);
-        contexts.values().forEach(LoopContext::close);
+        listeners.forEach(listener -> listener.close().syncUninterruptibly());
+        listeners.clear();
+        resign();
+        loops.awaitPoll();
     }
 }

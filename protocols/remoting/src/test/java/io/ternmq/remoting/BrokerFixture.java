@@ -13,11 +13,12 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -93,19 +94,20 @@ final class BrokerFixture implements AutoCloseable {
         }
         shard.start();
         broker = new Broker(shard, membership, replies, clock);
-        RemotingListeners listeners = RemotingListeners.bind(settings, loops);
-        node = Node.standalone(
+        var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, settings.brokerName())));
+        node = new Node(router, broker.authentication(), broker.memory(), broker.readers(), clock);
+        admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
+        server = RemotingServer.open(settings, new Messaging(node), admin, loops);
+        LocalShard local = node.lead(
+                0,
                 broker,
                 ShardIdentity.of(
                         settings.clusterName(),
                         settings.brokerName(),
                         settings.advertisedHost(),
-                        listeners.brokerPort(),
+                        server.brokerPort(),
                         creation));
-        admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
-        var unused = new Messaging(node);
-        LocalShard local = node.router().metadata().local();
-        server = RemotingServer.start(listeners, ShardMessaging.of(local), admin.on(local));
+        server.serve(local);
     }
 
     private static LogDirectory open(Path folder) {

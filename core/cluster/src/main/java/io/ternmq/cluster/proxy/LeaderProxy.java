@@ -69,6 +69,14 @@ public final class LeaderProxy implements AutoCloseable {
      */
     public record ServingNode(String host, List<Integer> ports) {}
 
+    /** Where connections go. */
+    public enum Mode {
+        PROXY,
+        /** They wait for the local server, which is starting. */
+        HOLD,
+        LOCAL
+    }
+
     /**
      * Creates a proxy that is not listening yet.
      *
@@ -154,19 +162,14 @@ public final class LeaderProxy implements AutoCloseable {
         }
     }
 
-    /**
-     * Stops proxying new connections, and keeps them for the local server until {@link #resumeProxying}.
-     *
-     * @return the event loops for that server; their listeners share this proxy's ports, and can bind no others
-     */
-    public EventLoops serveLocally() {
-        shared.values().forEach(port -> port.setLocal(true));
+    /** Returns the event loops for the local server. Their listeners share this proxy's ports, and can bind no others. */
+    public EventLoops localLoops() {
         return new EventLoops(loops.group(), () -> new LocalListener(shared), loops.allocator());
     }
 
-    /** Proxies new connections again, and those that the local server has not accepted. */
-    public void resumeProxying() {
-        shared.values().forEach(port -> port.setLocal(false));
+    /** Applies to new connections, and to those that are held. */
+    public void setMode(Mode mode) {
+        shared.values().forEach(port -> port.setMode(mode));
     }
 
     /** Releases the ports. Existing connections stay open, and waiting clients are forwarded to the next leader. */
@@ -310,7 +313,7 @@ public final class LeaderProxy implements AutoCloseable {
     @Override
     public void close() {
         stopListening();
-        resumeProxying();
+        setMode(Mode.PROXY);
         var closed = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         closed.addAll(clients);
         var unused = closed.close(client -> client.pipeline().get(WaitingClient.class) != null);

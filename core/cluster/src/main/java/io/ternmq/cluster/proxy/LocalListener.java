@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server channel without a socket. A protocol's server binds and closes it with each leadership, while the
- * {@link LeaderProxy} keeps the port open and accepts the connections for it.
+ * A server channel without a socket. A protocol's server binds it, and the {@link LeaderProxy} accepts the connections
+ * for it while this node is the leader.
  */
 final class LocalListener extends AbstractServerChannel {
     private final Map<Integer, SharedPort> ports;
@@ -57,12 +57,7 @@ final class LocalListener extends AbstractServerChannel {
     }
 
     @Override
-    protected void doBeginRead() {
-        SharedPort shared = port;
-        if (shared != null) {
-            shared.startAccepting();
-        }
-    }
+    protected void doBeginRead() {}
 
     @Override
     protected void doClose() {

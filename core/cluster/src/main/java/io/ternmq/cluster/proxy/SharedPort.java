@@ -1,6 +1,7 @@
 package io.ternmq.cluster.proxy;
 
 import io.netty.channel.Channel;
+import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import java.net.BindException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -18,9 +19,8 @@ final class SharedPort {
     /** Connections that wait for the local server to start. */
     private final Queue<Channel> backlog = new ArrayDeque<>();
 
-    private boolean isLocal;
+    private Mode mode = Mode.PROXY;
     private @Nullable LocalListener listener;
-    private boolean isAccepting;
 
     SharedPort(Consumer<Channel> proxy) {
         this.proxy = proxy;
@@ -28,7 +28,7 @@ final class SharedPort {
 
     /** Takes a new connection for the local server; returns false if it is to be proxied. */
     synchronized boolean offer(Channel client) {
-        if (!isLocal) {
+        if (mode == Mode.PROXY) {
             return false;
         }
         if (backlog.size() < BACKLOG_MAX) {
@@ -40,8 +40,8 @@ final class SharedPort {
         return true;
     }
 
-    synchronized void setLocal(boolean local) {
-        isLocal = local;
+    synchronized void setMode(Mode newMode) {
+        mode = newMode;
         drain();
     }
 
@@ -52,21 +52,15 @@ final class SharedPort {
         listener = newListener;
     }
 
-    synchronized void startAccepting() {
-        isAccepting = true;
-        drain();
-    }
-
     synchronized void unbind() {
         listener = null;
-        isAccepting = false;
     }
 
     private void drain() {
         while (!backlog.isEmpty()) {
-            if (!isLocal) {
+            if (mode == Mode.PROXY) {
                 proxy.accept(backlog.remove());
-            } else if (isAccepting && listener != null) {
+            } else if (mode == Mode.LOCAL && listener != null) {
                 listener.accept(backlog.remove());
             } else {
                 return;

@@ -11,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.log.FreePorts;
 import io.ternmq.protocol.net.EventLoops;
@@ -149,11 +150,12 @@ class LeaderProxyTest {
         try (var duringElection = new Socket(HOST, port)) {
             write(duringElection, "first");
             comeAndGo(); // the client was accepted before
-            EventLoops local = leaderProxy.serveLocally();
+            leaderProxy.setMode(Mode.HOLD);
             leader.set(new ServingNode(HOST, List.of(port)));
             try (var duringStart = new Socket(HOST, port)) {
                 write(duringStart, "second");
-                Channel listener = echo(local, port);
+                Channel listener = echo(leaderProxy.localLoops(), port);
+                leaderProxy.setMode(Mode.LOCAL);
                 assertThat(read(duringElection, 5)).isEqualTo("first");
                 assertThat(read(duringStart, 6)).isEqualTo("second");
                 listener.close().sync();
@@ -162,28 +164,30 @@ class LeaderProxyTest {
     }
 
     @Test
-    void thePortKeepsListeningWhileLocalServersComeAndGo() throws Exception {
+    void oneListenerServesEveryLeadership() throws Exception {
         leader.set(there());
+        Channel listener = echo(leaderProxy.localLoops(), port);
         for (int term = 0; term < 2; term++) {
-            Channel listener = echo(leaderProxy.serveLocally(), port);
+            leaderProxy.setMode(Mode.LOCAL);
             try (var served = new Socket(HOST, port)) {
                 write(served, "here");
                 assertThat(read(served, 4)).isEqualTo("here");
             }
-            listener.close().sync();
+            leaderProxy.setMode(Mode.HOLD);
             try (var late = new Socket(HOST, port)) {
                 write(late, "there");
-                leaderProxy.resumeProxying();
+                leaderProxy.setMode(Mode.PROXY);
                 try (Socket server = serving.accept()) {
                     assertThat(read(server, 5)).isEqualTo("there");
                 }
             }
         }
+        listener.close().sync();
     }
 
     @Test
     void aLocalServerBindsOnlyAFreePortOfTheProxy() {
-        EventLoops local = leaderProxy.serveLocally();
+        EventLoops local = leaderProxy.localLoops();
         Channel listener = echo(local, port);
         assertThatThrownBy(() -> echo(local, port)).hasMessageContaining("Address already in use");
         assertThatThrownBy(() -> echo(local, serving.getLocalPort())).hasMessageContaining("one of [" + port + "]");

@@ -8,9 +8,7 @@ import io.ternmq.node.CallerLoop;
 import io.ternmq.node.DetachedCaller;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
-import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.limit.MemoryAccount;
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.timer.RecallHandle;
@@ -19,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** A gateway's access to its node: tunnels to all shards, and reads from the local replicas. Thread-safe. */
@@ -110,31 +107,11 @@ public final class ShardDialer {
         return node.router().shard(shard).catalog().topic(topic) != null;
     }
 
-    public Authenticator authentication() {
-        return node.authentication();
-    }
-
-    /** Charges the node's memory budget. Returns null if the bytes fit, or else the reason to reject them. */
-    public @Nullable String chargeConnection(int bytes) {
-        return memory().tryCharge(MemoryUse.CONNECTIONS, bytes)
-                ? null
-                : memory().reportRejection(MemoryUse.CONNECTIONS);
-    }
-
-    public void releaseConnection(int bytes) {
-        memory().release(MemoryUse.CONNECTIONS, bytes);
+    public Node node() {
+        return node;
     }
 
     public MemoryAccount memory() {
         return node.memory();
-    }
-
-    public EpochClock clock() {
-        return node.clock();
-    }
-
-    /** Runs work that is too slow for an event loop. */
-    public void offload(Runnable work) {
-        node.offload(work);
     }
 }

@@ -2,15 +2,19 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.send.RoundRobin;
 import io.ternmq.node.Caller;
+import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,13 +36,22 @@ public final class Messaging {
         this.node = node;
         this.router = node.router();
         this.chooser = new ShardChooser(router);
-        node.provide(ShardMessaging.class, shard -> new ShardMessaging(this, shard));
+        node.provide(ShardMessaging.class, ShardMessaging::new);
         node.register(
                 StoreMessages.class,
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
                 AwaitDeliverable.class,
                 SettleLease.class);
+    }
+
+    public Node node() {
+        return node;
+    }
+
+    /** Returns the view for clients that address a shard themselves, as RocketMQ's do. */
+    public ShardMessaging on(LocalShard shard) {
+        return ShardMessaging.of(shard);
     }
 
     public int shardCount() {
@@ -66,6 +79,37 @@ public final class Messaging {
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
         }
+    }
+
+    /**
+     * Stores messages in the shard that their ordering key maps to, for senders that do not apply TernMQ's partitioner
+     * themselves. If the topic was created before the unified partitioner was introduced, the messages stay in the
+     * shard at which they arrived.
+     */
+    public void sendByKey(
+            ShardMessaging arrivedAt,
+            Caller caller,
+            Profile profile,
+            ProduceRequest request,
+            String key,
+            ProduceCallback callback) {
+        TopicLayout layout = chooser.isSharded(request.topic()) ? chooser.layout(request.topic()) : null;
+        ShardHandle target = layout != null && layout.isUnified() ? chooser.byOrderingKey(layout, key) : null;
+        if (target == null || target.number() == arrivedAt.shard.number()) {
+            arrivedAt.session(caller).send(request, callback);
+            return;
+        }
+        MessageFields fields = new MessageFields();
+        List<Outgoing> messages = new ArrayList<>(request.count());
+        for (int i = 0; i < request.count(); i++) {
+            request.next(fields.clear());
+            messages.add(Outgoing.of(fields));
+        }
+        // count the send here, because the node that stores it cannot apply this connection's rate limit
+        if (target.local() == null) {
+            caller.onSent(request.count(), request.contentBytes(), arrivedAt.timeMs());
+        }
+        send(caller, Send.of(profile, request.topic(), messages), new ForwardedSend(callback));
     }
 
     RoutedSend route(Caller caller, Send send, Callback<Sent> callback) {

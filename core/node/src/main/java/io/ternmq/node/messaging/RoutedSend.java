@@ -4,7 +4,6 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -50,9 +49,7 @@ final class RoutedSend implements Callback<Sent> {
         String orderingKey = send.property(PropertyNames.SHARDING_KEY);
         if (broker != null) {
             storeIn(chooser.named(broker));
-        } else if (router.count() == 1
-                || send.partition() != Send.ANY_PARTITION
-                || !Names.isShardedTopic(send.topic())) {
+        } else if (send.partition() != Send.ANY_PARTITION || !chooser.isSharded(send.topic())) {
             storeIn(router.metadata());
         } else if (orderingKey != null) {
             storeByKey(layout -> chooser.byOrderingKey(layout, orderingKey));

@@ -83,9 +83,14 @@ final class ShardChooser {
                 .toList();
     }
 
+    /** Returns whether there is more than one shard to choose from. */
+    boolean isSharded(String topic) {
+        return router.count() > 1 && Names.isShardedTopic(topic);
+    }
+
     private boolean isSpread(String name) {
-        Topic topic = router.count() == 1 ? null : router.metadata().catalog().topic(name);
-        return topic != null && !topic.isCompacted() && Names.isShardedTopic(name);
+        Topic topic = isSharded(name) ? router.metadata().catalog().topic(name) : null;
+        return topic != null && !topic.isCompacted();
     }
 
     private static boolean isWritable(ShardHandle shard) {

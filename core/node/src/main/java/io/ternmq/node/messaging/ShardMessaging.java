@@ -1,6 +1,5 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
@@ -12,20 +11,11 @@ import io.ternmq.broker.send.SendBackService;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.limit.MemoryAccount;
-import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.message.MessageFields;
-import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.send.ProduceCallback;
-import io.ternmq.protocol.send.ProduceRequest;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.concurrent.EpochClock;
-import org.jspecify.annotations.Nullable;
 
-/** The messaging services of a shard that this node leads, shared by all protocols. Thread-safe. */
+/** The part of {@link Messaging} that belongs to one shard, for as long as this node leads it. Thread-safe. */
 public final class ShardMessaging {
     final LocalShard shard;
     final Broker broker;
@@ -35,12 +25,10 @@ public final class ShardMessaging {
     final ConsumerRules rules;
     final ConsumeService consume;
     final Assignments assignments;
-    private final Messaging messaging;
     private final GroupMembers members;
     private final TopicRoutes routes;
 
-    ShardMessaging(Messaging messaging, LocalShard shard) {
-        this.messaging = messaging;
+    ShardMessaging(LocalShard shard) {
         this.shard = shard;
         this.broker = shard.broker();
         this.produce = new ProduceService(broker, shard.identity().produceOptions());
@@ -53,8 +41,7 @@ public final class ShardMessaging {
         this.routes = new TopicRoutes(shard);
     }
 
-    /** The shard's node must have a {@link Messaging}. */
-    public static ShardMessaging of(LocalShard shard) {
+    static ShardMessaging of(LocalShard shard) {
         return shard.service(ShardMessaging.class);
     }
 
@@ -70,34 +57,6 @@ public final class ShardMessaging {
         return new ShardSession(this, client);
     }
 
-    /**
-     * Stores messages in the shard that their ordering key maps to, for senders that do not apply TernMQ's partitioner
-     * themselves. If the topic was created before the unified partitioner was introduced, the messages stay in the
-     * shard at which they arrived.
-     */
-    public void sendByKey(
-            Caller caller, Profile profile, ProduceRequest request, String key, ProduceCallback callback) {
-        TopicLayout layout = messaging.shardCount() == 1 ? null : messaging.chooser.layout(request.topic());
-        ShardHandle target = layout != null && layout.isUnified() && Names.isShardedTopic(request.topic())
-                ? messaging.chooser.byOrderingKey(layout, key)
-                : null;
-        if (target == null || target.number() == shard.number()) {
-            session(caller).send(request, callback);
-            return;
-        }
-        MessageFields fields = new MessageFields();
-        List<Outgoing> messages = new ArrayList<>(request.count());
-        for (int i = 0; i < request.count(); i++) {
-            request.next(fields.clear());
-            messages.add(Outgoing.of(fields));
-        }
-        // count the send here, because the node that stores it cannot apply this connection's rate limit
-        if (target.local() == null) {
-            caller.onSent(request.count(), request.contentBytes(), timeMs());
-        }
-        messaging.send(caller, Send.of(profile, request.topic(), messages), new ForwardedSend(callback));
-    }
-
     public ShardIdentity identity() {
         return shard.identity();
     }
@@ -110,24 +69,9 @@ public final class ShardMessaging {
         return routes;
     }
 
-    public Authentication authentication() {
-        return broker.authentication();
-    }
-
-    /** Returns the account that this shard's connections are charged to. */
+    /** Returns the account for state that ends with this leadership. */
     public MemoryAccount memory() {
         return broker.memory();
-    }
-
-    /** Charges a new connection to the memory budget. Returns null if it fits, or else the reason to reject it. */
-    public @Nullable String chargeConnection(int bytes) {
-        return memory().tryCharge(MemoryUse.CONNECTIONS, bytes)
-                ? null
-                : memory().reportRejection(MemoryUse.CONNECTIONS);
-    }
-
-    public void releaseConnection(int bytes) {
-        memory().release(MemoryUse.CONNECTIONS, bytes);
     }
 
     /** Returns the wall clock, which may jump. */
@@ -140,11 +84,6 @@ public final class ShardMessaging {
         return broker.timeMs();
     }
 
-    /** Runs work that is too slow for an event loop. */
-    public void offload(Runnable work) {
-        broker.readers().offload(work);
-    }
-
     /** Makes the shard process the loop's requests once the loop has read from all its connections. */
     public void scheduleWork(CallerLoop loop) {
         loop.commands(shard).scheduleWork();
@@ -153,11 +92,5 @@ public final class ShardMessaging {
     /** Makes the shard process the loop's requests now. */
     public void work(CallerLoop loop) {
         loop.commands(shard).work();
-    }
-
-    /** Removes expired members and queue locks, and samples the traffic totals. Call every few seconds. */
-    public void sweep() {
-        broker.removeExpired();
-        broker.traffic().sampleTotals();
     }
 }

@@ -17,6 +17,7 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Gives this package access to the metadata shard. Also acts as the caller of the requests that the server makes for
@@ -24,6 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 final class PubSubContext implements Caller {
     private final LocalShard shard;
+    private final ScheduledExecutorService eventLoop;
     private final CallerLoop loop;
     private final Client client;
     private final ConsumeService consuming;
@@ -33,13 +35,28 @@ final class PubSubContext implements Caller {
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
 
     private volatile boolean isClosed;
+    private boolean isStopped;
 
     PubSubContext(LocalShard shard, ScheduledExecutorService eventLoop) {
         this.shard = shard;
-        this.loop = new CallerLoop(eventLoop, () -> {});
+        this.eventLoop = eventLoop;
+        this.loop = new CallerLoop(task -> eventLoop.execute(unlessStopped(task)), this::schedule, () -> {});
         this.consuming =
                 new ConsumeService(shard.broker(), new ConsumerRules(shard.broker(), new CreationRules(false, true)));
         this.client = shard.client(this);
+    }
+
+    private void schedule(long delayMs, Runnable task) {
+        var unused = eventLoop.schedule(unlessStopped(task), delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** The event loop outlives this leadership, whose late callbacks must not reach the next leader. */
+    private Runnable unlessStopped(Runnable task) {
+        return () -> {
+            if (!isStopped) {
+                task.run();
+            }
+        };
     }
 
     LocalShard shard() {
@@ -76,10 +93,7 @@ final class PubSubContext implements Caller {
         return broker().timeMs();
     }
 
-    /**
-     * Runs the step after the delay, unless this context has been closed. The event loop keeps running after this node
-     * stops leading the metadata shard, so this check is what stops retries and polls.
-     */
+    /** Runs the step after the delay, unless this context has been closed. */
     @Override
     public void later(long delayMs, Runnable step) {
         if (!isClosed) {
@@ -91,8 +105,10 @@ final class PubSubContext implements Caller {
         }
     }
 
+    /** The tasks that are already queued, such as last writes, still run. */
     void close() {
         isClosed = true;
+        schedule(1, () -> isStopped = true);
         remoteReaders.close();
     }
 

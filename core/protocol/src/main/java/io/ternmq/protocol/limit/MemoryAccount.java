@@ -145,4 +145,13 @@ public final class MemoryAccount implements AutoCloseable {
                 : "index rows of partitions: " + rowCount + " (expected: at most " + rowsMax
                         + "; the limit follows the direct memory, TERN_DIRECT)";
     }
+
+    /** Charges a connection's bytes. Returns null if they fit, or else the reason to reject the connection. */
+    public @Nullable String chargeConnection(int bytes) {
+        return tryCharge(MemoryUse.CONNECTIONS, bytes) ? null : reportRejection(MemoryUse.CONNECTIONS);
+    }
+
+    public void releaseConnection(int bytes) {
+        release(MemoryUse.CONNECTIONS, bytes);
+    }
 }

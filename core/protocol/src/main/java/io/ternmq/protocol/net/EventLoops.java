@@ -99,7 +99,11 @@ public record EventLoops(
      * Do not call this method on an event loop.
      */
     public void awaitPoll() {
-        loops().stream()
+        awaitPoll(group);
+    }
+
+    public static void awaitPoll(EventLoopGroup group) {
+        loops(group).stream()
                 .map(EventLoops::afterNextPoll)
                 .toList()
                 .forEach(polled -> polled.awaitUninterruptibly(CLOSE_MS_MAX));

@@ -5,5 +5,8 @@ public final class RemotingVersion {
     /** The version that TernMQ reports, so that 5.x clients use all supported features. */
     public static final int V5_5_0 = 513;
 
+    /** The last version whose Java client cannot be sent {@link ResponseCode#GO_AWAY}. */
+    public static final int V5_3_1 = 475;
+
     private RemotingVersion() {}
 }

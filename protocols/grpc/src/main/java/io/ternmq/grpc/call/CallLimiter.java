@@ -22,6 +22,7 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     private static final int HEADER_PART_BYTES = 24;
 
     private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger shortCount = new AtomicInteger();
     private final int countMax;
     private final MemoryAccount memory;
 
@@ -30,16 +31,24 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
         this.countMax = countMax;
     }
 
+    /** Returns whether a call other than a long poll or a stream is in flight. */
+    public boolean hasShortCalls() {
+        return shortCount.get() > 0;
+    }
+
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         count.incrementAndGet();
         MemoryUse use = useOf(fullMethodName);
+        int shortCalls = use == MemoryUse.REQUESTS ? 1 : 0;
+        shortCount.addAndGet(shortCalls);
         long bytes = heapBytes(headers);
         memory.charge(use, bytes);
         return new ServerStreamTracer() {
             @Override
             public void streamClosed(Status status) {
                 count.decrementAndGet();
+                shortCount.addAndGet(-shortCalls);
                 memory.release(use, bytes);
             }
         };

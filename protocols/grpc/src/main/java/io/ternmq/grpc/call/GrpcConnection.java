@@ -80,6 +80,11 @@ public final class GrpcConnection {
         return throttles;
     }
 
+    /** Sends GOAWAY, after which the calls in progress continue. Callable from any thread. */
+    public void goAway() {
+        var unused = channel.close();
+    }
+
     /**
      * Closes the connection and all its calls immediately. gRPC's graceful close waits for calls to end, which never
      * happens if the client does not read. Callable from any thread.

@@ -70,7 +70,7 @@ final class ShardChannels {
 
     private ManagedChannel open(int shard) {
         String rejectionReason =
-                client.isActive() ? dialer.chargeConnection(CHANNEL_BYTES) : "the client has disconnected";
+                client.isActive() ? dialer.memory().chargeConnection(CHANNEL_BYTES) : "the client has disconnected";
         if (rejectionReason != null) {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, rejectionReason);
         }
@@ -90,7 +90,7 @@ final class ShardChannels {
         if (channel != null) {
             channels[shard] = null;
             channel.shutdownNow();
-            dialer.releaseConnection(CHANNEL_BYTES);
+            dialer.memory().releaseConnection(CHANNEL_BYTES);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.client.TransactionProducers;
 import io.ternmq.grpc.convert.NameRules;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.ShardMessaging;
 import java.util.List;
@@ -21,8 +22,8 @@ import java.util.List;
  * loop.
  */
 public final class SendHandler {
+    private final Messaging allShards;
     private final ShardMessaging messaging;
-    private final String brokerName;
     private final InboundBytes inbound;
     private final TransactionProducers producers;
     private final SendRateLimiter rateLimiter;
@@ -34,9 +35,9 @@ public final class SendHandler {
      * @param producers registers targets for transaction checks
      */
     public SendHandler(
-            ShardMessaging messaging, String brokerName, InboundBytes inbound, TransactionProducers producers) {
+            Messaging allShards, ShardMessaging messaging, InboundBytes inbound, TransactionProducers producers) {
         this.messaging = messaging;
-        this.brokerName = brokerName;
+        this.allShards = allShards;
         this.rateLimiter = new SendRateLimiter(messaging::timeMs);
         this.inbound = inbound;
         this.producers = producers;
@@ -57,14 +58,15 @@ public final class SendHandler {
             producers.register(grpcCall.id(), topic);
         }
         var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), messaging.timeMs());
-        var responder = new GrpcSendResponder(grpcCall, rateLimiter, brokerName, ids, isHalf);
+        var responder = new GrpcSendResponder(
+                grpcCall, rateLimiter, messaging.identity().brokerName(), ids, isHalf);
         String orderingKey = messages.get(0).getSystemProperties().getMessageGroup();
         // A half message is not routed by key, because the client ends the transaction at the shard that it sent the
         // message to.
         if (orderingKey.isEmpty() || isHalf) {
             messaging.session(grpcCall).send(produce, responder);
         } else {
-            messaging.sendByKey(grpcCall, Profile.GRPC, produce, orderingKey, responder);
+            allShards.sendByKey(messaging, grpcCall, Profile.GRPC, produce, orderingKey, responder);
         }
     }
 

@@ -1,13 +1,11 @@
 package io.ternmq.remoting.connection;
 
 import io.netty.channel.Channel;
-import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Enforces the limits on resources held by all connections together. Thread-safe. */
@@ -25,22 +23,10 @@ public final class AdmissionControl {
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final MemoryLimit outbound;
     private volatile RemotingLimits limits;
-    private final IntFunction<@Nullable String> charge;
-    private final IntConsumer release;
+    private final MemoryAccount memory;
 
-    /**
-     * Creates the admission control.
-     *
-     * @param shard is charged for each connection
-     */
-    public AdmissionControl(RemotingLimits limits, ShardMessaging shard) {
-        this(limits, shard::chargeConnection, shard::releaseConnection);
-    }
-
-    /** @param charge charges bytes to a memory budget, and returns null or the reason why they do not fit */
-    public AdmissionControl(RemotingLimits limits, IntFunction<@Nullable String> charge, IntConsumer release) {
-        this.charge = charge;
-        this.release = release;
+    public AdmissionControl(RemotingLimits limits, MemoryAccount memory) {
+        this.memory = memory;
         this.limits = limits;
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
     }
@@ -62,7 +48,7 @@ public final class AdmissionControl {
             return "there are " + connections.decrementAndGet() + " connections (expected: at most "
                     + limits.connectionsMax() + ")";
         }
-        String rejectionReason = charge.apply(CONNECTION_BYTES);
+        String rejectionReason = memory.chargeConnection(CONNECTION_BYTES);
         if (rejectionReason != null) {
             connections.decrementAndGet();
         }
@@ -72,15 +58,15 @@ public final class AdmissionControl {
     /** Charges the extra memory of TLS until the connection closes, and returns whether it fits the budget. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean admitTls(Channel connection) {
-        if (charge.apply(TlsDetector.CONNECTION_BYTES) != null) {
+        if (memory.chargeConnection(TlsDetector.CONNECTION_BYTES) != null) {
             return false;
         }
-        connection.closeFuture().addListener(closed -> release.accept(TlsDetector.CONNECTION_BYTES));
+        connection.closeFuture().addListener(closed -> memory.releaseConnection(TlsDetector.CONNECTION_BYTES));
         return true;
     }
 
     public void releaseConnection() {
-        release.accept(CONNECTION_BYTES);
+        memory.releaseConnection(CONNECTION_BYTES);
         connections.decrementAndGet();
     }
 

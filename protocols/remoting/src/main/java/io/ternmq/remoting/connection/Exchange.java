@@ -6,6 +6,7 @@ import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.JsonBody;
@@ -60,6 +61,20 @@ public final class Exchange {
         });
     }
 
+    int opaque() {
+        return opaque;
+    }
+
+    boolean mayWait() {
+        return switch (code) {
+            case RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.NOTIFICATION -> true;
+            default -> false;
+        };
+    }
+
     public int code() {
         return code;
     }
@@ -87,14 +102,14 @@ public final class Exchange {
                 connection.write(connection.loop().encoder(), body);
             }
         } finally {
-            connection.requestCompleted(heldBytes); // Release the request's memory even if the write failed.
+            connection.requestCompleted(this, heldBytes); // Release the request's memory even if the write failed.
         }
     }
 
     /** Completes without a response, for requests where clients handle an error worse than a timeout. */
     public void endWithoutResponse() {
         open = false;
-        connection.requestCompleted(heldBytes);
+        connection.requestCompleted(this, heldBytes);
     }
 
     /** Responds with only a code and a remark. */

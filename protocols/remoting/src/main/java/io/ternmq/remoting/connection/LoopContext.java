@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An event loop and the state shared by its connections. Confined to that loop, except for {@link #callerLoop}. */
+/** What the connections of one event loop share during one leadership. Confined to that loop, except where noted. */
 public final class LoopContext {
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final long SWEEP_MS = 1_000;
@@ -60,6 +60,17 @@ public final class LoopContext {
         } catch (RejectedExecutionException e) {
             LOG.debug("The event loop has already stopped and closed its connections");
         }
+    }
+
+    /** Implements {@code RemotingServer.retire} for this loop. Blocks, so it must not be called on the event loop. */
+    public boolean retire() {
+        return loop.submit(() -> {
+                    isClosing = true;
+                    List.copyOf(connections).forEach(RemotingConnection::retire);
+                    return connections.isEmpty();
+                })
+                .syncUninterruptibly()
+                .getNow();
     }
 
     private void closeAll() {

@@ -3,6 +3,7 @@ package io.ternmq.remoting.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
@@ -18,7 +19,9 @@ import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.remoting.body.QueueName;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -63,7 +66,10 @@ public final class RemotingConnection implements Caller {
     private boolean readPaused;
     private int requestsInFlight;
     private long requestBytes;
-    private boolean disconnected;
+
+    /** Also set if the channel is open but {@linkplain #retire detached}. */
+    private volatile boolean disconnected;
+
     private int waitingPulls;
     private Principal principal = Principal.UNAUTHENTICATED;
     /** Empty until the first heartbeat. */
@@ -77,6 +83,12 @@ public final class RemotingConnection implements Caller {
     private final Queue<RemotingFrame> deferredFrames = new ArrayDeque<>();
 
     private @Nullable Future<?> sendPause;
+
+    /** The requests without a response that may become long polls. */
+    private final Set<Exchange> polls = new HashSet<>();
+
+    private @Nullable GoAwayHandler goAway;
+    private boolean followsGoAway;
     private boolean active;
     private long idleMs;
     private long stalledMs;
@@ -153,7 +165,7 @@ public final class RemotingConnection implements Caller {
 
     @Override
     public boolean isOpen() {
-        return channel.isActive();
+        return !disconnected && channel.isActive();
     }
 
     /** Allocates a buffer to be written to this connection. */
@@ -352,7 +364,10 @@ public final class RemotingConnection implements Caller {
     }
 
     /** Counts a new in-flight request that holds the given number of bytes. */
-    void requestStarted(int heldBytes) {
+    void requestStarted(Exchange exchange, int heldBytes) {
+        if (exchange.mayWait()) {
+            polls.add(exchange);
+        }
         requestBytes += heldBytes;
         requestsInFlight++;
         if (requestsInFlight >= loop.admission().limits().requestsInFlightMax()) {
@@ -360,7 +375,10 @@ public final class RemotingConnection implements Caller {
         }
     }
 
-    void requestCompleted(int heldBytes) {
+    void requestCompleted(Exchange exchange, int heldBytes) {
+        if (exchange.mayWait()) {
+            polls.remove(exchange);
+        }
         if (!disconnected) {
             requestBytes -= heldBytes;
             loop.admission().releaseRequest(heldBytes);
@@ -377,8 +395,39 @@ public final class RemotingConnection implements Caller {
         active = true;
     }
 
+    void setFollowsGoAway(boolean follows) {
+        followsGoAway = follows;
+    }
+
+    /** A gateway opens a new tunnel by itself when this one closes. */
+    boolean followsGoAway() {
+        return followsGoAway && origin == null;
+    }
+
+    /** Stops taking requests. Once those in flight have their responses, detaches the connection from its shard. */
+    void retire() {
+        ChannelHandlerContext handler = channel.pipeline().context(RemotingConnectionHandler.class);
+        if (goAway == null) {
+            goAway = new GoAwayHandler(this);
+            channel.pipeline().addBefore(handler.name(), null, goAway);
+        }
+        if (requestsInFlight == 0) {
+            flush();
+            if (readPaused) {
+                close();
+            } else {
+                channel.pipeline().remove(handler.handler());
+                goAway.linger(channel, List.copyOf(polls));
+            }
+        }
+    }
+
     /** Completes the frame begun in the encoder and takes ownership of the body. */
     void write(RemotingFrameEncoder encoder, ByteBuf body) {
+        if (disconnected) {
+            body.release();
+            return;
+        }
         ByteBuf out = buffer;
         if (out == null) {
             out = channel.alloc().directBuffer(BUFFER_BYTES);

@@ -59,6 +59,11 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     }
 
     @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        channelInactive(ctx);
+    }
+
+    @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (connection != null) {
             loop.admission().unparsedChanged(-unparsedBytes);
@@ -142,11 +147,12 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
             from.onResponse(frame);
             return;
         }
+        from.setFollowsGoAway(GoAwayHandler.isFollowedBy(frame));
         int bodyBytes = frame.body().readableBytes();
         boolean admitted = loop.admission().admitRequest(bodyBytes);
         int heldBytes = admitted ? bodyBytes : 0;
         Exchange exchange = new Exchange(from, frame, heldBytes);
-        from.requestStarted(heldBytes);
+        from.requestStarted(exchange, heldBytes);
         if (frame.skippedBytes() > 0) {
             exchange.reject(tooLarge(frame));
         } else if (admitted) {

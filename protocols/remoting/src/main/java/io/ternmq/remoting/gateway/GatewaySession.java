@@ -188,7 +188,7 @@ final class GatewaySession {
         }
         if (frame.code() == RequestCode.HEART_BEAT
                 && !frame.isOneway()
-                && port.dialer().chargeConnection(bytes) == null) {
+                && port.dialer().memory().chargeConnection(bytes) == null) {
             heartbeat = ByteBufUtil.getBytes(frame.bytes());
             heartbeatOpaque = frame.opaque();
             heartbeatMs = ageMs;
@@ -230,7 +230,7 @@ final class GatewaySession {
     }
 
     private void charge(int bytes) {
-        String rejectionReason = port.dialer().chargeConnection(bytes);
+        String rejectionReason = port.dialer().memory().chargeConnection(bytes);
         if (rejectionReason != null) {
             throw new RejectedException(ErrorCode.BUSY, rejectionReason);
         }
@@ -238,13 +238,13 @@ final class GatewaySession {
 
     private void remove(int opaque) {
         if (pending.remove(opaque) != null) {
-            port.dialer().releaseConnection(REQUEST_BYTES);
+            port.dialer().memory().releaseConnection(REQUEST_BYTES);
         }
     }
 
     private void forgetHeartbeat() {
         if (heartbeat != null) {
-            port.dialer().releaseConnection(heartbeat.length);
+            port.dialer().memory().releaseConnection(heartbeat.length);
             heartbeat = null;
         }
     }
@@ -310,7 +310,7 @@ final class GatewaySession {
             return;
         }
         tunnels[shard] = null;
-        port.dialer().releaseConnection(TUNNEL_BYTES);
+        port.dialer().memory().releaseConnection(TUNNEL_BYTES);
         List<Pending> affected = pending.values().stream()
                 .filter(request -> request.shards.get(shard))
                 .toList();
@@ -437,7 +437,7 @@ final class GatewaySession {
             ShardTunnel tunnel = tunnels[shard];
             if (tunnel != null) {
                 tunnels[shard] = null;
-                port.dialer().releaseConnection(TUNNEL_BYTES);
+                port.dialer().memory().releaseConnection(TUNNEL_BYTES);
                 tunnel.close();
             }
         }

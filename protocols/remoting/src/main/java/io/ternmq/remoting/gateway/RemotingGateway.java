@@ -38,10 +38,11 @@ public final class RemotingGateway implements AutoCloseable {
         this.host = host;
         this.loops = loops;
         this.dialer = dialer;
-        this.admission = new AdmissionControl(limits, dialer::chargeConnection, dialer::releaseConnection);
-        RateLimitedLog log = new RateLimitedLog(LOG, dialer.clock());
+        this.admission = new AdmissionControl(limits, dialer.memory());
+        RateLimitedLog log = new RateLimitedLog(LOG, dialer.node().clock());
         this.warnings = log;
-        this.tls = new TlsDetector(tls, dialer.clock()::time, dialer::offload, line -> log.warn("plain text", line));
+        this.tls = new TlsDetector(
+                tls, dialer.node().clock()::time, dialer.node()::offload, line -> log.warn("plain text", line));
     }
 
     /**

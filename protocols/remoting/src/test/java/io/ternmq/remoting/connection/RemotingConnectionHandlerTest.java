@@ -1,6 +1,7 @@
 package io.ternmq.remoting.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,13 +20,13 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
 import io.ternmq.shard.Shard;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class RemotingConnectionHandlerTest {
-    private static final int HELD = 1;
+    private static final int HELD = RequestCode.PULL_MESSAGE;
     private static final int ECHO = 2;
     private static final int BROKEN = 3;
     private static final int FATAL = 4;
@@ -58,7 +59,8 @@ class RemotingConnectionHandlerTest {
     private final List<Exchange> held = new ArrayList<>();
     private final CommittedReplies replies = new CommittedReplies();
     private final LocalShard shard = openShard();
-    private final AdmissionControl admissionControl = new AdmissionControl(limits(), ShardMessaging.of(shard));
+    private final AdmissionControl admissionControl =
+            new AdmissionControl(limits(), shard.node().memory());
     private final EmbeddedChannel channel = connect();
 
     @Test
@@ -281,6 +283,63 @@ class RemotingConnectionHandlerTest {
         assertThat(admissionControl.bytesInFlight()).isZero();
     }
 
+    @Test
+    void aRetiringConnectionCompletesItsRequestsAndSendsLaterOnesToTheNextLeader() {
+        channel.freezeTime();
+        channel.writeInbound(request(HELD, 1, ""));
+        RemotingConnection connection = held.get(0).connection();
+
+        connection.retire();
+        channel.writeInbound(request(HELD, 2, ""));
+        held.get(0).succeed();
+        connection.retire();
+        channel.writeInbound(request(HELD, 3, ""));
+
+        assertThat(held).hasSize(1);
+        assertThat(answers())
+                .extracting(RemotingFrame::opaque, RemotingFrame::code)
+                .containsExactly(
+                        tuple(2, ResponseCode.GO_AWAY), tuple(1, ResponseCode.SUCCESS), tuple(3, ResponseCode.GO_AWAY));
+        assertThat(admissionControl.connections()).isZero();
+        assertThat(channel.isOpen()).isTrue();
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aRetiringConnectionOfAnotherClientClosesAfterItsLastResponse() {
+        channel.freezeTime();
+        channel.writeInbound(request(HeaderFormat.BINARY, HELD, 1, ""));
+        RemotingConnection connection = held.get(0).connection();
+
+        connection.retire();
+        channel.writeInbound(request(HeaderFormat.BINARY, HELD, 2, ""));
+        assertThat(channel.isOpen()).isTrue();
+        held.get(0).succeed();
+        connection.retire();
+
+        assertThat(answers()).extracting(RemotingFrame::opaque).containsExactly(1);
+        channel.advanceTimeBy(20, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aRetiringConnectionSendsItsLongPollsToTheNextLeaderOnce() {
+        channel.writeInbound(request(HELD, 1, ""));
+        RemotingConnection connection = held.get(0).connection();
+        assertThat(connection.beginWaiting()).isTrue();
+
+        connection.retire();
+        connection.endWaiting();
+        held.get(0).succeed();
+        connection.flush();
+
+        assertThat(connection.isOpen()).isFalse();
+        assertThat(answers()).extracting(RemotingFrame::code).containsExactly(ResponseCode.GO_AWAY);
+    }
+
     /** The shard never flushes {@link #replies}, so that a test can. */
     private LocalShard openShard() {
         TurnedClock clock = new TurnedClock(0);
@@ -291,7 +350,6 @@ class RemotingConnectionHandlerTest {
             Node node = Node.standalone(
                     new Broker(opened, new Membership(clock), replies, clock),
                     ShardIdentity.of("c", "broker-a", "127.0.0.1", 10_911, new CreationRules(true, true)));
-            var unused = new Messaging(node);
             return Objects.requireNonNull(node.router().metadata().local());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -335,8 +393,8 @@ class RemotingConnectionHandlerTest {
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel opened) {
-                LoopContext loop =
-                        new LoopContext(opened.eventLoop(), admissionControl, dispatcher, ShardMessaging.of(shard));
+                LoopContext loop = new LoopContext(
+                        opened.eventLoop(), admissionControl, dispatcher, new Messaging(shard.node()).on(shard));
                 RemotingFrameDecoder decoder =
                         new RemotingFrameDecoder(admissionControl.limits().wire());
                 opened.pipeline().addLast(decoder, new RemotingConnectionHandler(loop, decoder, complaints));
@@ -364,8 +422,12 @@ class RemotingConnectionHandlerTest {
     }
 
     private static ByteBuf request(int code, int opaque, String body) {
+        return request(HeaderFormat.JSON, code, opaque, body);
+    }
+
+    private static ByteBuf request(HeaderFormat format, int code, int opaque, String body) {
         ByteBuf out = Unpooled.buffer();
-        new RemotingFrameEncoder().beginRequest(HeaderFormat.JSON, opaque, code).end(out, body.length());
+        new RemotingFrameEncoder().beginRequest(format, opaque, code).end(out, body.length());
         out.writeBytes(body.getBytes(StandardCharsets.US_ASCII));
         return out;
     }

@@ -1,0 +1,152 @@
+package io.ternmq.server;
+
+import io.ternmq.grpc.GrpcServer;
+import io.ternmq.grpc.gateway.GrpcGateway;
+import io.ternmq.mqtt.MqttServer;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.gateway.Tunnels;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.remoting.RemotingServer;
+import io.ternmq.remoting.gateway.RemotingGateway;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The protocol adapters of one shard, with their listeners and limits. They are opened once, when this node first
+ * leads the shard; a leader change only swaps the {@link LocalShard} behind them.
+ */
+final class ShardAdapters implements AutoCloseable {
+    /** How long a leader that steps down waits for the requests in flight. */
+    private static final long RETIRE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long RETIRE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final NodeRuntime runtime;
+    private final ShardServer.Plan plan;
+    private final @Nullable EventLoops sharedPorts;
+    private final RemotingServer remoting;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile @Nullable GrpcServer grpc;
+    private volatile @Nullable MqttServer mqtt;
+
+    /**
+     * Binds the remoting ports, from which the shard gets its address.
+     *
+     * @param sharedPorts see {@link RelayedPorts#localLoops}; null without a cluster
+     */
+    ShardAdapters(NodeRuntime runtime, ShardServer.Plan plan, @Nullable EventLoops sharedPorts) {
+        this.runtime = runtime;
+        this.plan = plan;
+        this.sharedPorts = sharedPorts;
+        this.remoting = RemotingServer.open(
+                plan.remoting(),
+                runtime.services().messaging(),
+                runtime.services().admin(),
+                sharedPorts == null ? runtime.loops() : sharedPorts);
+    }
+
+    /** Serves the shard until {@link #resign}, which is also needed if this method throws. */
+    void serve(LocalShard shard) {
+        Messaging messaging = runtime.services().messaging();
+        Tunnels tunnels = shard.service(Tunnels.class);
+        remoting.serve(shard);
+        tunnels.listen(RemotingGateway.PROTOCOL, remoting::adopt);
+        if (plan.config().get(ServerSetting.GRPC_ENABLED)) {
+            GrpcServer server = Objects.requireNonNullElseGet(grpc, this::newGrpc);
+            grpc = server;
+            server.serve(messaging, shard);
+            tunnels.listen(GrpcGateway.PROTOCOL, server::adopt);
+        }
+        if (plan.config().get(ServerSetting.MQTT_ENABLED)) {
+            MqttServer server = Objects.requireNonNullElseGet(mqtt, this::newMqtt);
+            mqtt = server;
+            server.serve(shard);
+        }
+    }
+
+    private GrpcServer newGrpc() {
+        boolean isShared = plan.grpc().port() != 0; // only fixed ports are shared
+        try {
+            return new GrpcServer(
+                    plan.grpc(), runtime.node(), sharedPorts != null && isShared ? sharedPorts : runtime.loops());
+        } catch (IllegalArgumentException unusable) {
+            throw new SettingException(ServerSetting.GRPC_CERTIFICATE.key() + ", " + ServerSetting.GRPC_KEY.key() + ": "
+                    + unusable.getMessage());
+        }
+    }
+
+    private MqttServer newMqtt() {
+        return new MqttServer(
+                EngineSettings.mqtt(plan.config(), plan.remoting().tls()),
+                runtime.services().messaging(),
+                sharedPorts == null ? null : sharedPorts.serverChannels());
+    }
+
+    void setLimits(ServerConfig config) {
+        int connectionsMax = config.get(ServerSetting.CONNECTIONS_MAX);
+        remoting.setLimits(EngineSettings.limits(config));
+        grpc().ifPresent(server -> server.setLimits(connectionsMax, EngineSettings.sendRate(config)));
+        mqtt().ifPresent(server -> server.setLimits(connectionsMax, config.get(ServerSetting.STALL_TIMEOUT)));
+    }
+
+    /**
+     * Closes client connections after a leader change. This makes RocketMQ clients retry on the new leader, whereas
+     * they would treat an error response as final. Thread-safe.
+     */
+    void disconnectClients(LocalShard shard) {
+        runtime.node().router().shard(shard.number()).resign(shard);
+        remoting.disconnectClients();
+        grpc().ifPresent(GrpcServer::disconnectClients);
+    }
+
+    /**
+     * Detaches the adapters from the shard. In a cluster, requests in flight are completed first, and RocketMQ's clients
+     * are sent on to the next leader. Otherwise the ports are closed.
+     */
+    void resign(LocalShard shard) {
+        if (sharedPorts == null) {
+            close();
+            return;
+        }
+        mqtt().ifPresent(MqttServer::resign);
+        runtime.node().router().shard(shard.number()).resign(shard); // gateways hold their new tunnels from now on
+        long endNs = runtime.nanoClock().nanoTime() + RETIRE_NS_MAX;
+        while (!retire() && runtime.nanoClock().nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(RETIRE_POLL_NS);
+        }
+        remoting.resign();
+        grpc().ifPresent(GrpcServer::resign);
+    }
+
+    private boolean retire() {
+        boolean isGrpcDone = grpc().map(GrpcServer::retire).orElse(true);
+        return remoting.retire() && isGrpcDone;
+    }
+
+    RemotingServer remoting() {
+        return remoting;
+    }
+
+    Optional<GrpcServer> grpc() {
+        return Optional.ofNullable(grpc);
+    }
+
+    Optional<MqttServer> mqtt() {
+        return Optional.ofNullable(mqtt);
+    }
+
+    /** Releases the ports. Does nothing the second time. */
+    @Override
+    public void close() {
+        if (!isClosed.getAndSet(true)) {
+            mqtt().ifPresent(MqttServer::close);
+            grpc().ifPresent(GrpcServer::close);
+            remoting.close();
+        }
+    }
+}
