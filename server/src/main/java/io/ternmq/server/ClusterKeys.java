@@ -52,7 +52,6 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         @Nullable
         String request(NodeAddress node, String request) throws IOException;
 
-        /** Returns the catalog of the metadata shard. */
         Catalog catalog();
 
         boolean isMetadataLeader();

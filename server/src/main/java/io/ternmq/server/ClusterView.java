@@ -12,11 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the server of one shard knows about its cluster.
  *
- * @param replicas the replicas of this shard's log
  * @param otherShards the other shards, as advertised to clients
  * @param copies this node's replicas of the other shards
  * @param first the metadata shard; null if this shard is the metadata shard
- * @param operations cluster administration
  * @param adapters returns the adapters of this shard, which it opens the first time
  */
 record ClusterView(

@@ -35,7 +35,6 @@ public final class DataDirectory {
         return dataDir.resolve(SECRET_KEY);
     }
 
-    /** Returns the directory of a node's Raft log and cluster state. */
     static Path cluster(Path dataDir) {
         return dataDir.resolve(CLUSTER);
     }
@@ -56,7 +55,6 @@ public final class DataDirectory {
         return directories;
     }
 
-    /** Returns the directory of the commit log. */
     public static Path shard(Path dataDir) {
         return dataDir.resolve(SHARD);
     }

@@ -116,14 +116,15 @@ final class EngineSettings {
     /** @throws SettingException if the host does not resolve */
     static RemotingSettings remoting(ServerConfig config) {
 
-        return RemotingSettings.of(
-                        listenHost(config),
-                        config.get(ServerSetting.NAME_SERVER_PORT),
-                        config.get(ServerSetting.BROKER_PORT))
-                .withAdvertisedHost(advertisedHost(config))
-                .withNames(config.get(ServerSetting.CLUSTER_NAME), config.get(ServerSetting.BROKER_NAME))
-                .withTls(tls(config))
-                .withLimits(limits(config));
+        return new RemotingSettings(
+                listenHost(config),
+                config.get(ServerSetting.NAME_SERVER_PORT),
+                config.get(ServerSetting.BROKER_PORT),
+                advertisedHost(config),
+                config.get(ServerSetting.CLUSTER_NAME),
+                config.get(ServerSetting.BROKER_NAME),
+                tls(config),
+                limits(config));
     }
 
     /** @throws SettingException if the host does not resolve, or only one of certificate and key is set */

@@ -139,7 +139,6 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return isStarted;
     }
 
-    /** Waits until this shard has a leader and clients are served. */
     void awaitLeader(long nanosMax) {
         ports.awaitLeader(nanosMax);
     }

@@ -91,7 +91,6 @@ final class RelayedPorts implements AutoCloseable {
                 new LeaderProxy(runtime.loops(), config.listenHost(), ports, this::target, this::expectsLeader);
     }
 
-    /** Proxies an HTTP connection to the leader. */
     void relayHttp(Channel connection, EventLoop loop) {
         leaderProxy.adopt(connection, loop, HTTP_PORT_INDEX);
     }
@@ -265,7 +264,6 @@ final class RelayedPorts implements AutoCloseable {
         return new ServingNode(isWildcard ? config.cluster().own().host() : config.listenHost(), ports);
     }
 
-    /** Closes all proxied connections and releases the ports. */
     @Override
     public void close() {
         synchronized (this) {

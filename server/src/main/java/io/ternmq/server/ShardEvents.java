@@ -42,7 +42,6 @@ final class ShardEvents implements ShardListener {
          */
         void onLeaderChange();
 
-        /** A range of the log is corrupt. */
         void onCorruption(long position, long bytes);
 
         /** The disk became full and sends are rejected, or space is available again. */

@@ -51,7 +51,6 @@ final class ShardServer implements AutoCloseable {
      * @param shard owned by the server from now on; closed if this method throws
      * @param replies holds completed responses until the shard's listener passes them to the network layer after each
      *     batch
-     * @param cluster the other nodes and shards
      */
     static ShardServer start(
             NodeRuntime runtime, Plan plan, Shard shard, CommittedReplies replies, ClusterView cluster) {

@@ -64,7 +64,6 @@ public final class TernServer implements AutoCloseable {
         return start(serverConfig, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
     }
 
-    /** Starts a server with the given clocks. */
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
         DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         var unusedBackups = EngineSettings.backups(serverConfig); // checked before anything is opened
@@ -144,7 +143,6 @@ public final class TernServer implements AutoCloseable {
         return first.adapters().mqtt().map(MqttServer::ports).orElse(List.of());
     }
 
-    /** Returns all addresses that the server listens on. */
     public List<InetSocketAddress> addresses() {
         List<InetSocketAddress> addresses = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();

@@ -206,7 +206,8 @@ public final class Node implements AutoCloseable {
             result.completeExceptionally(new RejectedException(ErrorCode.STOPPED, "the server is stopping"));
         }
         loop.execute(() -> {
-            Cancellable call = shard.call(caller, request, new FutureCallback<>(result));
+            Cancellable call =
+                    shard.call(caller, request, Callback.<R>of(result::complete, result::completeExceptionally));
             var unusedStage = result.whenComplete((value, failure) -> {
                 if (result.isCancelled()) {
                     loop.execute(call::cancel);
@@ -216,34 +217,14 @@ public final class Node implements AutoCloseable {
         return result;
     }
 
-    private static RejectedException unknown(String detail) {
-        return new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail);
-    }
-
-    private record FutureCallback<R>(CompletableFuture<R> future) implements Callback<R> {
-        @Override
-        public void onSuccess(R result) {
-            future.complete(result);
-        }
-
-        @Override
-        public void onRejected(RejectedException rejection) {
-            future.completeExceptionally(rejection);
-        }
-
-        @Override
-        public void onUnknown(String detail) {
-            future.completeExceptionally(unknown(detail));
-        }
-    }
-
     /** Fails the node's own calls, and closes the services of the shards that are still local. */
     @Override
     public void close() {
         internalLoop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         // not shutdownNow(): an interrupt could close a file channel that the thread shares with a shard
         internalLoop.shutdown();
-        pendingCalls.forEach(call -> call.completeExceptionally(unknown("the server is stopping")));
+        var unknown = new RejectedException(ErrorCode.OUTCOME_UNKNOWN, "the server is stopping");
+        pendingCalls.forEach(call -> call.completeExceptionally(unknown));
         for (ShardHandle handle : router.shards()) {
             LocalShard local = handle.local();
             if (local != null) {

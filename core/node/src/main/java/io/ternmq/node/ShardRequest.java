@@ -6,8 +6,6 @@ import io.ternmq.protocol.request.Callback;
 /**
  * A request that runs at a shard's leader. To cross nodes it must be a record that is {@linkplain Node#register
  * registered}, and {@link io.ternmq.protocol.codec.RecordCodec} must be able to encode it and its result.
- *
- * @param <R> the result type
  */
 public interface ShardRequest<R> {
     /**

@@ -58,7 +58,6 @@ final class ClientErrorLogFilter implements AutoCloseable {
         return false;
     }
 
-    /** Restores the previous filters. */
     @Override
     public void close() {
         lostWrites.remove();

@@ -136,7 +136,7 @@ public final class GrpcServer implements AutoCloseable {
      * @throws CannotListenException if the port is in use or the address is not local
      */
     public void serve(Messaging messaging, LocalShard shard) {
-        serve(MessagingMethods.define(settings, messaging, messaging.on(shard), inbound));
+        serve(new MessagingMethods().define(settings, messaging, messaging.on(shard), inbound));
     }
 
     /**
@@ -235,7 +235,6 @@ public final class GrpcServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        loops.values().forEach(CallLoop::close);
         eventLoops.awaitPoll();
         clientErrorLogFilter.close();
     }

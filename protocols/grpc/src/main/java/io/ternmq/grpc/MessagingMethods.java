@@ -11,15 +11,12 @@ import io.ternmq.grpc.call.UnaryMethod;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.client.HeartbeatHandlers;
 import io.ternmq.grpc.client.TelemetryMethod;
-import io.ternmq.grpc.client.TransactionProducers;
 import io.ternmq.grpc.pull.OffsetHandlers;
 import io.ternmq.grpc.pull.PullHandler;
 import io.ternmq.grpc.receive.LeaseHandlers;
 import io.ternmq.grpc.receive.ReceiveHandler;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.send.SendHandler;
-import io.ternmq.grpc.transaction.EndTransactionHandler;
-import io.ternmq.grpc.transaction.RecallHandler;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.ShardMessaging;
 import java.util.function.BiConsumer;
@@ -28,81 +25,47 @@ import java.util.function.BiConsumer;
 final class MessagingMethods {
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
-    private final GrpcSettings settings;
-    private final Messaging allShards;
-    private final ShardMessaging messaging;
-    private final InboundBytes inbound;
-    private final ClientSessions sessions;
 
-    private MessagingMethods(
+    ServerServiceDefinition define(
             GrpcSettings settings, Messaging allShards, ShardMessaging messaging, InboundBytes inbound) {
-        this.settings = settings;
-        this.allShards = allShards;
-        this.messaging = messaging;
-        this.inbound = inbound;
-        this.sessions = new ClientSessions(
+        var sessions = new ClientSessions(
                 settings.limits().sessionsMax(), settings.limits().roleCharsMax());
-    }
-
-    static ServerServiceDefinition define(
-            GrpcSettings settings, Messaging allShards, ShardMessaging messaging, InboundBytes inbound) {
-        MessagingMethods methods = new MessagingMethods(settings, allShards, messaging, inbound);
-        methods.clients();
-        methods.routes();
-        methods.sends();
-        methods.receives();
-        methods.pulls();
-        methods.unsupported();
-        return methods.service.build();
-    }
-
-    private void clients() {
         HeartbeatHandlers presence = new HeartbeatHandlers(messaging, sessions);
         service.addMethod(
                 BoundedRequestMarshaller.of(MessagingServiceGrpc.getTelemetryMethod()),
                 new TelemetryMethod(messaging, sessions));
         add(MessagingServiceGrpc.getHeartbeatMethod(), presence::heartbeat);
         add(MessagingServiceGrpc.getNotifyClientTerminationMethod(), presence::termination);
-    }
 
-    private void routes() {
         RouteHandlers routes =
                 new RouteHandlers(messaging, RouteHandlers.endpoints(settings.advertisedHost(), settings.port()));
         add(MessagingServiceGrpc.getQueryRouteMethod(), routes::route);
         add(MessagingServiceGrpc.getQueryAssignmentMethod(), routes::assignment);
-    }
 
-    private void sends() {
-        SendHandler sends =
-                new SendHandler(allShards, messaging, inbound, new TransactionProducers(messaging, sessions));
+        SendHandler sends = new SendHandler(allShards, messaging, inbound, sessions);
 
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
-        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(messaging)::end);
-        add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(messaging)::recall);
-    }
+        add(MessagingServiceGrpc.getEndTransactionMethod(), sends::endTransaction);
+        add(MessagingServiceGrpc.getRecallMessageMethod(), sends::recall);
 
-    private void receives() {
         LeaseHandlers leases = new LeaseHandlers(messaging);
         add(MessagingServiceGrpc.getReceiveMessageMethod(), new ReceiveHandler(messaging, sessions)::receive);
         add(MessagingServiceGrpc.getAckMessageMethod(), leases::acknowledge);
         add(MessagingServiceGrpc.getChangeInvisibleDurationMethod(), leases::change);
         add(MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(), leases::forward);
-    }
 
-    private void pulls() {
         OffsetHandlers offsets = new OffsetHandlers(messaging, sessions);
         add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(messaging, sessions)::pull);
         add(MessagingServiceGrpc.getUpdateOffsetMethod(), offsets::update);
         add(MessagingServiceGrpc.getGetOffsetMethod(), offsets::get);
         add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);
-    }
 
-    /** Registers the methods that need lite topics, which are not supported. */
-    private void unsupported() {
+        // needs lite topics
         add(
                 MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),
                 (grpcCall, request) ->
                         grpcCall.reject(Code.UNSUPPORTED, "SyncLiteSubscription is not supported by this server"));
+        return service.build();
     }
 
     private <Q, R> void add(MethodDescriptor<Q, R> method, BiConsumer<GrpcCall<R>, Q> handler) {

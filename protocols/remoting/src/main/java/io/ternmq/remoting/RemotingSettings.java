@@ -56,21 +56,6 @@ public record RemotingSettings(
                 RemotingLimits.DEFAULT);
     }
 
-    public RemotingSettings withAdvertisedHost(String newAdvertisedHost) {
-        return new RemotingSettings(
-                host, nameServerPort, brokerPort, newAdvertisedHost, clusterName, brokerName, tls, limits);
-    }
-
-    public RemotingSettings withNames(String newClusterName, String newBrokerName) {
-        return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, newClusterName, newBrokerName, tls, limits);
-    }
-
-    public RemotingSettings withTls(ServerTls newTls) {
-        return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, newTls, limits);
-    }
-
     public RemotingSettings withLimits(RemotingLimits newLimits) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, tls, newLimits);

@@ -10,7 +10,6 @@ import io.ternmq.protocol.message.HostAddress;
  * @param address the port is 0 if it is unknown
  */
 public record AdminCaller(Principal principal, HostAddress address, String name) {
-    /** The server itself. */
     public static final AdminCaller OWNER =
             new AdminCaller(Principal.OWNER, HostAddress.of(new byte[] {127, 0, 0, 1}, 0), "owner");
 }

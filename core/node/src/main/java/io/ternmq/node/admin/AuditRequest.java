@@ -84,7 +84,6 @@ public record AuditRequest(String action, String subject, String who, Map<String
         shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> appendTo(shard));
     }
 
-    /** Returns the entry as it is stored. */
     public byte[] line(long nowMs) {
         return AuditText.line(nowMs, who, action, subject, details);
     }

@@ -137,7 +137,6 @@ public final class ShardPortAdmin {
     /**
      * Audits an operation that the adapter has relayed to a client itself, then runs {@code next} on any thread.
      *
-     * @param call an audited operation
      * @param rejection the reason why it failed; null if it was done
      */
     public void audit(

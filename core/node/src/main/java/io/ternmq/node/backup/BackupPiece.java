@@ -78,7 +78,6 @@ record BackupPiece(String owner, long position, int bytes, int checksum, boolean
         return content.length == bytes && checksum(content, bytes) == checksum;
     }
 
-    /** Reads and verifies the file. */
     byte[] read(BackupStore store) throws IOException {
         byte[] content;
         try {

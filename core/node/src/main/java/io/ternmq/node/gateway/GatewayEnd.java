@@ -8,7 +8,6 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import java.net.ConnectException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -94,28 +93,18 @@ final class GatewayEnd extends TunnelEnd {
         if (!isOpen()) {
             return;
         }
-        Cancellable call = shard.call(caller, request, new Callback<R>() {
-            @Override
-            public void onSuccess(R result) {
-                if (isOpen()) {
-                    next.accept(result);
-                }
+        Consumer<R> succeeded = result -> {
+            if (isOpen()) {
+                next.accept(result);
             }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                if (rejection.errorCode() == ErrorCode.BUSY) {
-                    caller.later(BUSY_RETRY_MS, () -> call(request, next));
-                } else {
-                    fail(rejection.detail());
-                }
+        };
+        Cancellable call = shard.call(caller, request, Callback.of(succeeded, failure -> {
+            if (failure.errorCode() == ErrorCode.BUSY) {
+                caller.later(BUSY_RETRY_MS, () -> call(request, next));
+            } else {
+                fail(failure.detail());
             }
-
-            @Override
-            public void onUnknown(String detail) {
-                fail(detail);
-            }
-        });
+        }));
         if (request instanceof GatewayRequest.ReceiveAtGateway) {
             receive = call;
         }
@@ -140,32 +129,18 @@ final class GatewayEnd extends TunnelEnd {
         closeLeaderEnd();
     }
 
+    /** The request is lost only if the link to the leader fails, in which case the leader closes its end anyway. */
     private void closeLeaderEnd() {
-        var unused = shard.call(caller, new GatewayRequest.DisconnectGateway(open.id()), new CloseResult());
+        var request = new GatewayRequest.DisconnectGateway(open.id());
+        var unused = shard.call(caller, request, Callback.of(done -> {}, failure -> {
+            if (failure.errorCode() == ErrorCode.BUSY) {
+                caller.later(BUSY_RETRY_MS, this::closeLeaderEnd);
+            }
+        }));
     }
 
     @Override
     public boolean isActive() {
         return isConnected && isOpen();
-    }
-
-    /**
-     * A disconnect request is lost only if the link to the leader fails, in which case the leader closes its end
-     * anyway.
-     */
-    private final class CloseResult implements Callback<Boolean> {
-
-        @Override
-        public void onSuccess(Boolean result) {}
-
-        @Override
-        public void onRejected(RejectedException rejection) {
-            if (rejection.errorCode() == ErrorCode.BUSY) {
-                caller.later(BUSY_RETRY_MS, GatewayEnd.this::closeLeaderEnd);
-            }
-        }
-
-        @Override
-        public void onUnknown(String detail) {}
     }
 }

@@ -83,12 +83,8 @@ public final class ShardDialer {
 
     /** Returns the number of the shard with this broker name, or -1. */
     public int shardOf(String brokerName) {
-        for (ShardHandle shard : node.router().shards()) {
-            if (shard.brokerName().equals(brokerName)) {
-                return shard.number();
-            }
-        }
-        return -1;
+        ShardHandle shard = node.router().byBrokerName(brokerName);
+        return shard == null ? -1 : shard.number();
     }
 
     /** Returns the number of the shard that issued the handle, or -1. */

@@ -176,26 +176,13 @@ public final class Tunnel implements Caller {
 
     private <R> void call(
             ShardRequest<R> request, int retriesLeft, Consumer<RejectedException> failed, Consumer<R> succeeded) {
-        var unused = node.router().metadata().call(this, request, new Callback<R>() {
-            @Override
-            public void onSuccess(R result) {
-                succeeded.accept(result);
+        var unused = node.router().metadata().call(this, request, Callback.of(succeeded, failure -> {
+            if (failure.errorCode() == ErrorCode.BUSY && retriesLeft > 0 && !isClosed) {
+                loop.later(RETRY_MS, () -> call(request, retriesLeft - 1, failed, succeeded));
+            } else {
+                failed.accept(failure);
             }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                if (rejection.errorCode() == ErrorCode.BUSY && retriesLeft > 0 && !isClosed) {
-                    loop.later(RETRY_MS, () -> call(request, retriesLeft - 1, failed, succeeded));
-                } else {
-                    failed.accept(rejection);
-                }
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                failed.accept(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
-            }
-        });
+        }));
     }
 
     @Override

@@ -54,7 +54,6 @@ public final class DirectSender {
         return true;
     }
 
-    /** Returns the broker name of the shard that was chosen last. */
     public String brokerName() {
         return shard.brokerName();
     }
@@ -91,21 +90,7 @@ public final class DirectSender {
         }
         Send send =
                 new Send(profile, record.topic(), shard.brokerName(), Send.ANY_PARTITION, List.of(Outgoing.of(record)));
-        messaging.send(caller, send, new Callback<>() {
-            @Override
-            public void onSuccess(Sent sent) {
-                callback.onSuccess(sent);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                callback.onUnknown(detail); // the first attempt may still have been stored
-            }
-
-            @Override
-            public void onUnknown(String again) {
-                callback.onUnknown(again);
-            }
-        });
+        // even after a rejection, the first attempt may have been stored
+        messaging.send(caller, send, Callback.of(callback::onSuccess, failure -> callback.onUnknown(detail)));
     }
 }

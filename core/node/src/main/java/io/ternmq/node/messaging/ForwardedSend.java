@@ -1,86 +1,59 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the result of a send that was forwarded to another shard as if the local shard had stored the messages. */
-final class ForwardedSend implements Callback<Sent> {
-    private final ProduceCallback callback;
-
-    ForwardedSend(ProduceCallback callback) {
-        this.callback = callback;
+/**
+ * The result of a send that another shard stored. It has partitions, offsets and the recall handle, but neither records nor log
+ * positions.
+ */
+record ForwardedSend(List<Sent.Receipt> receipts) implements StoredMessages {
+    @Override
+    public int count() {
+        return receipts.size();
     }
 
     @Override
-    public void onSuccess(Sent sent) {
-        callback.onSuccess(new Receipts(sent.receipts()));
+    public long offset(int i) {
+        return receipts.get(i).offset();
     }
 
     @Override
-    public void onRejected(RejectedException rejection) {
-        callback.onRejected(rejection);
+    public long position(int i) {
+        return -1;
     }
 
     @Override
-    public void onUnknown(String detail) {
-        callback.onUnknown(detail);
+    public DirectBuffer buffer(int i) {
+        return new UnsafeBuffer(0, 0);
     }
 
-    /**
-     * The result of a forwarded send. It has partitions, offsets and the recall handle, but neither records nor log
-     * positions.
-     */
-    private record Receipts(List<Sent.Receipt> receipts) implements StoredMessages {
-        @Override
-        public int count() {
-            return receipts.size();
-        }
+    @Override
+    public MessageRecord record(int i, MessageRecord view) {
+        throw new IllegalStateException("the record is in another shard");
+    }
 
-        @Override
-        public long offset(int i) {
-            return receipts.get(i).offset();
-        }
+    @Override
+    public int queueId(int i) {
+        return receipts.get(i).partition();
+    }
 
-        @Override
-        public long position(int i) {
-            return -1;
-        }
+    @Override
+    public int uniqueKeyIndex() {
+        return 0;
+    }
 
-        @Override
-        public DirectBuffer buffer(int i) {
-            return new UnsafeBuffer(0, 0);
-        }
+    @Override
+    public int uniqueKeyLength() {
+        return 0;
+    }
 
-        @Override
-        public MessageRecord record(int i, MessageRecord view) {
-            throw new IllegalStateException("the record is in another shard");
-        }
-
-        @Override
-        public int queueId(int i) {
-            return receipts.get(i).partition();
-        }
-
-        @Override
-        public int uniqueKeyIndex() {
-            return 0;
-        }
-
-        @Override
-        public int uniqueKeyLength() {
-            return 0;
-        }
-
-        @Override
-        public @Nullable String recallHandle(String brokerName) {
-            return receipts.get(0).recallHandle();
-        }
+    @Override
+    public @Nullable String recallHandle(String brokerName) {
+        return receipts.get(0).recallHandle();
     }
 }

@@ -109,7 +109,8 @@ public final class Messaging {
         if (target.local() == null) {
             caller.onSent(request.count(), request.contentBytes(), arrivedAt.timeMs());
         }
-        send(caller, Send.of(profile, request.topic(), messages), new ForwardedSend(callback));
+        Send send = Send.of(profile, request.topic(), messages);
+        send(caller, send, callback.after(sent -> callback.onSuccess(new ForwardedSend(sent.receipts()))));
     }
 
     RoutedSend route(Caller caller, Send send, Callback<Sent> callback) {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the messages of a send are stored.
  *
- * @param broker the shard's broker name
  * @param receipts in the order of the messages
  */
 public record Sent(String broker, List<Receipt> receipts) {

@@ -148,7 +148,6 @@ public final class ShardSession {
         services.consume.settlements().settle(client, leases, settlement, callback);
     }
 
-    /** Counts the group's waiting receives on the topic. */
     public void countWaiting(String group, String topic, Callback<Integer> callback) {
         services.consume.countWaiting(client, group, topic, callback);
     }

@@ -134,7 +134,6 @@ public final class TopicRoutes {
         return broker.writes().isOpen();
     }
 
-    /** Returns whether this shard has the topic. */
     public boolean exists(String topic) {
         return broker.catalog().topic(topic) != null;
     }

@@ -4,7 +4,6 @@ import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Decision;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -90,26 +89,13 @@ public final class GroupStarts {
 
     private void start(int number, String key, StartGroup request) {
         ShardHandle shard = context.shard().node().router().shard(number);
-        Callback<AtomicBatch> removed = new Callback<>() {
-            @Override
-            public void onSuccess(AtomicBatch stored) {
-                starting.remove(key);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                onUnknown(rejection.detail());
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                warnings.warn(
-                        "start",
-                        "The group '" + request.group() + "' cannot receive from " + shard.brokerName() + " yet: "
-                                + detail);
-                context.later(RETRY_MS, () -> starting.remove(key));
-            }
-        };
+        Callback<AtomicBatch> removed = Callback.of(stored -> starting.remove(key), failure -> {
+            warnings.warn(
+                    "start",
+                    "The group '" + request.group() + "' cannot receive from " + shard.brokerName() + " yet: "
+                            + failure.detail());
+            context.later(RETRY_MS, () -> starting.remove(key));
+        });
         Cancellable unused = shard.call(context, request, removed.after(started -> {
             AtomicBatch batch = store.newBatch();
             batch.remove(key);

@@ -280,22 +280,7 @@ public final class LogTailers<M extends TailedMessage> {
             return;
         }
         isStoring = true;
-        persistOffsets(batch -> {}, new Callback<>() {
-            @Override
-            public void onSuccess(AtomicBatch stored) {
-                isStoring = false;
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                isStoring = false;
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                isStoring = false;
-            }
-        });
+        persistOffsets(batch -> {}, Callback.of(stored -> isStoring = false, failure -> isStoring = false));
     }
 
     public void close() {

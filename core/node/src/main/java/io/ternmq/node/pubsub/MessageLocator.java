@@ -78,7 +78,6 @@ public final class MessageLocator {
         }
     }
 
-    /** Returns the indexes of the locations in the given shard. */
     private static int[] ofShard(int shard, long[] locations) {
         return IntStream.range(0, locations.length)
                 .filter(i -> MessageLocation.shard(locations[i]) == shard)

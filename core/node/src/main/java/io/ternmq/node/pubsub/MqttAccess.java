@@ -28,7 +28,6 @@ public final class MqttAccess {
         this.isExposed = isExposed;
     }
 
-    /** Returns the principal with its current permissions. */
     public Principal refresh(Principal login) {
         return isExposed && !authentication.isRequired() ? Principal.UNAUTHENTICATED : authorizer.current(login);
     }

@@ -3,14 +3,13 @@ package io.ternmq.node.pubsub;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Readers;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.node.Cancellable;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.tail.LogTail;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -200,34 +199,22 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private void readLeader(TailChunk<M> read) {
         long version = filters.version();
         ReadLog request = new ReadLog(processedTo, filters.names());
-        Cancellable unused = link.shard().call(context, request, new Callback<ReadLog.LogChunk>() {
-            @Override
-            public void onSuccess(ReadLog.LogChunk found) {
-                // The filters changed during the read, so the result may lack the messages of a new subscription.
-                if (version != filters.version()) {
-                    retry(0);
-                    // The message was acknowledged before it was committed, so the leader cannot return it yet.
-                } else if (found.end() <= processedTo) {
-                    retry(POLL_MS);
-                } else {
-                    submit(context.broker().readers(), read, scratch -> {
-                        MessageRecord record = new MessageRecord();
-                        found.records().forEach(each -> read.add(record.wrap(new UnsafeBuffer(each), 0, each.length)));
-                        return found.end();
-                    });
-                }
+        Consumer<ReadLog.LogChunk> onRead = found -> {
+            // The filters changed during the read, so the result may lack the messages of a new subscription.
+            if (version != filters.version()) {
+                retry(0);
+                // The message was acknowledged before it was committed, so the leader cannot return it yet.
+            } else if (found.end() <= processedTo) {
+                retry(POLL_MS);
+            } else {
+                submit(context.broker().readers(), read, scratch -> {
+                    MessageRecord record = new MessageRecord();
+                    found.records().forEach(each -> read.add(record.wrap(new UnsafeBuffer(each), 0, each.length)));
+                    return found.end();
+                });
             }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                retry(REMOTE_POLL_MS);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                retry(REMOTE_POLL_MS);
-            }
-        });
+        };
+        var unused = link.shard().call(context, request, Callback.of(onRead, failure -> retry(REMOTE_POLL_MS)));
     }
 
     private void retry(long delayMs) {

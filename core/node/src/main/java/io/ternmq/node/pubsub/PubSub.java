@@ -130,7 +130,6 @@ public final class PubSub implements AutoCloseable {
         return count;
     }
 
-    /** Returns the size of the metadata shard's log. */
     public long storedBytes() {
         ShardStats stats = context.broker().stats();
         return stats.committedPosition() - stats.startPosition();

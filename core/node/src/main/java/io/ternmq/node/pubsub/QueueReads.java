@@ -70,11 +70,7 @@ final class QueueReads<M extends TailedMessage> {
     private boolean isStartScheduled;
     private boolean isPollScheduled;
 
-    /**
-     * Creates the reader.
-     *
-     * @param onAdvanced receives the number of each queue whose offset has advanced
-     */
+    /** @param onAdvanced receives the number of each queue whose offset has advanced */
     QueueReads(
             PubSubContext context, TailedMessage.Decoder<M> decoder, TailListener<M> listener, IntConsumer onAdvanced) {
         this.decoder = decoder;
@@ -253,40 +249,26 @@ final class QueueReads<M extends TailedMessage> {
                                 LogTailers.GROUP,
                                 topic.name(),
                                 topic.queueId(queueNo),
-                                new OffsetLoad(topic, queueNo));
+                                offsetLoad(topic, queueNo));
             }
         }
     }
 
-    private final class OffsetLoad implements Callback<Long> {
-        private final TailedTopic topic;
-        private final int queueNo;
-
-        OffsetLoad(TailedTopic topic, int queueNo) {
-            this.topic = topic;
-            this.queueNo = queueNo;
-        }
-
-        /** A queue without a stored offset was empty or did not exist when the subscription was created. */
-        @Override
-        public void onSuccess(Long stored) {
-            topic.offset(
-                    topic.queueId(queueNo), stored == Offsets.NONE ? 0 : Math.min(stored, index.maxOffset(queueNo)));
-            offsetLoadCount--;
-            readSoon(queueNo);
-        }
-
-        @Override
-        public void onRejected(RejectedException rejection) {
-            offsetLoadCount--;
-            retryLater(queueNo);
-            scheduleStart();
-        }
-
-        @Override
-        public void onUnknown(String detail) {
-            onRejected(RejectedException.busy());
-        }
+    /** A queue without a stored offset was empty or did not exist when the subscription was created. */
+    private Callback<Long> offsetLoad(TailedTopic topic, int queueNo) {
+        return Callback.of(
+                stored -> {
+                    topic.offset(
+                            topic.queueId(queueNo),
+                            stored == Offsets.NONE ? 0 : Math.min(stored, index.maxOffset(queueNo)));
+                    offsetLoadCount--;
+                    readSoon(queueNo);
+                },
+                failure -> {
+                    offsetLoadCount--;
+                    retryLater(queueNo);
+                    scheduleStart();
+                });
     }
 
     private void retryLater(int queueNo) {

@@ -79,7 +79,6 @@ final class TailChunk<M extends TailedMessage> {
         }
     }
 
-    /** Returns the position at which the message was read. */
     long position(TailedMessage message) {
         long origin = MessageLocation.position(message.location());
         return movedTo.isEmpty() ? origin : movedTo.getOrDefault(message.location(), origin);

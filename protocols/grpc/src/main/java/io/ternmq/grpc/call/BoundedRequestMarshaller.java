@@ -13,8 +13,6 @@ import java.io.InputStream;
 /**
  * A request marshaller that limits the number of fields, because a few bytes on the wire can become a hundred on the
  * heap. Fields are counted in the encoded form, before any object is created. Thread-safe.
- *
- * @param <Q> the request type
  */
 public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
     /** Maximum fields per request, including nested ones. A sent message has about 15. */

@@ -17,22 +17,12 @@ public final class CallLoop {
     private final long stalledMs;
     private final Set<UnreadResponse> trackUnread = new LinkedHashSet<>();
     private boolean isSweepScheduled;
-    private volatile boolean isClosed;
 
-    /**
-     * Creates the loop's state.
-     *
-     * @param stalledMs how long a client may leave a response unread
-     */
+    /** @param stalledMs how long a client may leave a response unread */
     public CallLoop(EventLoop loop, long stalledMs) {
         this.callerLoop = new CallerLoop(loop, () -> {});
         this.loop = loop;
         this.stalledMs = stalledMs;
-    }
-
-    /** Callable from any thread. */
-    public void close() {
-        isClosed = true;
     }
 
     public CallerLoop callerLoop() {
@@ -50,7 +40,7 @@ public final class CallLoop {
 
     /** A loop without unread responses is not woken. */
     private void scheduleSweep() {
-        if (!isSweepScheduled && !isClosed && !trackUnread.isEmpty()) {
+        if (!isSweepScheduled && !trackUnread.isEmpty()) {
             isSweepScheduled = true;
             Future<?> unused = loop.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
         }

@@ -7,11 +7,7 @@ public final class CallRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final Code code;
 
-    /**
-     * Creates the exception.
-     *
-     * @param message has the form {@code name: value (expected: ...)}
-     */
+    /** @param message has the form {@code name: value (expected: ...)} */
     public CallRejectedException(Code code, String message) {
         super(message, null, false, false);
         this.code = code;

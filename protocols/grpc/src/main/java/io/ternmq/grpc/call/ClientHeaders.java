@@ -26,11 +26,7 @@ public record ClientHeaders(
                 authorization == null ? null : HeaderSignature.parse(authorization, orEmpty(headers.get(DATE_TIME))));
     }
 
-    /**
-     * Validates the headers.
-     *
-     * @throws CallRejectedException if the client id is missing
-     */
+    /** @throws CallRejectedException if the client id is missing */
     public void check() {
         if (clientId.isBlank()) {
             throw new CallRejectedException(Code.CLIENT_ID_REQUIRED, "client id cannot be empty");

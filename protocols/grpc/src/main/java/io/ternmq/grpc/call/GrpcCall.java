@@ -13,16 +13,17 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.member.DuplexConnection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call and its response of one or more messages. Confined to the event loop; other threads submit tasks to
  * that loop through {@link CallLoop#callerLoop}.
- *
- * @param <R> the response type
  */
 public final class GrpcCall<R> implements Caller {
     private final ServerCall<?, R> call;
@@ -78,11 +79,7 @@ public final class GrpcCall<R> implements Caller {
         return principal;
     }
 
-    /**
-     * Authenticates the caller.
-     *
-     * @throws RejectedException if authentication fails
-     */
+    /** @throws RejectedException if authentication fails */
     void authenticate() {
         principal = connection.authenticate(headers);
     }
@@ -97,11 +94,7 @@ public final class GrpcCall<R> implements Caller {
         return member;
     }
 
-    /**
-     * Sets the caller's group membership.
-     *
-     * @param newMember the client's telemetry session; null if it has none
-     */
+    /** @param newMember the client's telemetry session; null if it has none */
     public void setMember(@Nullable DuplexConnection newMember) {
         member = newMember;
     }
@@ -121,7 +114,6 @@ public final class GrpcCall<R> implements Caller {
         throttles().chargeSend(messages, bytes, nowMs);
     }
 
-    /** Responds with a single message and ends the call. */
     public void respond(R response) {
         if (isOpen()) {
             write(response);
@@ -129,9 +121,19 @@ public final class GrpcCall<R> implements Caller {
         }
     }
 
-    /** Responds with only an OK status. */
     public void succeed() {
         respond(ofStatus.apply(Statuses.OK));
+    }
+
+    /** Returns a callback that passes its result to {@code done}, which responds, and that responds to any failure. */
+    public <T> Callback<T> then(Consumer<T> done) {
+        return Callback.of(done, failure -> {
+            if (failure.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {
+                fail();
+            } else {
+                reject(failure);
+            }
+        });
     }
 
     public void reject(Code code, String reason) {

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
  *
  * @param user the access key, in RocketMQ's terms
  * @param signature the HMAC-SHA1; empty if malformed
- * @param dateTime the signed timestamp
  */
 // The record's equals method is not used; only the authenticator compares signatures.
 @SuppressWarnings("ArrayRecordComponent")

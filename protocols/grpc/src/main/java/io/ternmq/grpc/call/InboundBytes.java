@@ -22,8 +22,6 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     private final MemoryAccount memory;
 
     /**
-     * Creates the tracker.
-     *
      * @param bytesMax the total above which connections are closed
      * @param busyBytesMax the total above which sends should be rejected
      * @param memory also charged, because received requests are parsed onto the heap

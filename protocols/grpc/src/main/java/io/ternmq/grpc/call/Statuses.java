@@ -17,7 +17,6 @@ public final class Statuses {
         return Status.newBuilder().setCode(code).setMessage(message).build();
     }
 
-    /** Maps a broker error code to a gRPC protocol code. */
     public static Code code(ErrorCode errorCode) {
         return switch (errorCode) {
             case UNKNOWN_TOPIC -> Code.TOPIC_NOT_FOUND;

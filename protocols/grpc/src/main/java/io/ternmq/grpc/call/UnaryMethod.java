@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Handles a method with a single request, and guarantees a response.
- *
- * @param <Q> the request type
- * @param <R> the response type
- */
+/** Handles a method with a single request, and guarantees a response. */
 public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryMethod.class);
     /**
@@ -34,8 +29,6 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
     private final BiConsumer<GrpcCall<R>, Q> handler;
 
     /**
-     * Creates the handler.
-     *
      * @param method a method whose response has a status field
      * @param handler responds synchronously or asynchronously; its exceptions become error responses
      */

@@ -25,10 +25,8 @@ public final class UnreadResponse {
 
     void checkTimeout(long passedMs, long maxMs) {
         unreadMs += passedMs;
-        if (unreadMs
-                > connection
-                        .memory()
-                        .stallTimeoutMs(maxMs)) { // Strictly greater, because the first interval was only partial.
+        // Strictly greater, because the first interval was only partial.
+        if (unreadMs > connection.memory().stallTimeoutMs(maxMs)) {
             connection.close();
         }
     }

@@ -17,18 +17,14 @@ import java.util.stream.Collectors;
 /**
  * The parts of a client's settings that are retained after the settings exchange.
  *
- * @param type the client type
  * @param topics the topics it declares for sending; empty for a consumer
  * @param group its consumer group; empty for a producer
- * @param subscriptions its subscriptions
  */
 record ClientRole(ClientType type, Set<String> topics, Optional<String> group, List<TopicSubscription> subscriptions) {
     private static final long TOPIC_BYTES = 64;
     private static final int MEMBERSHIP_BYTES = 1_024;
 
     /**
-     * Parses and validates settings.
-     *
      * @param nowMs the subscription version; newer ones replace older ones
      * @throws CallRejectedException if a name is invalid or the client type is not supported
      */

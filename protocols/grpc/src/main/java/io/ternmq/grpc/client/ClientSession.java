@@ -89,7 +89,6 @@ public final class ClientSession implements DuplexConnection {
         }
     }
 
-    /** Returns the topics of the most recent transactional sends. */
     List<String> transactionTopics() {
         synchronized (transactionTopics) {
             return List.copyOf(transactionTopics.keySet());

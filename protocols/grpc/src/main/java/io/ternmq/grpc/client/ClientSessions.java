@@ -11,12 +11,7 @@ public final class ClientSessions {
     private final int countMax;
     private final long roleCharsMax;
 
-    /**
-     * Creates the registry.
-     *
-     * @param countMax the maximum number of sessions
-     * @param roleCharsMax the maximum total length of their names and filters
-     */
+    /** @param roleCharsMax the maximum total length of their names and filters */
     public ClientSessions(int countMax, long roleCharsMax) {
         this.countMax = countMax;
         this.roleCharsMax = roleCharsMax;

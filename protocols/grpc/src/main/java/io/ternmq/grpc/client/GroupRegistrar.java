@@ -7,11 +7,11 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 
 /** Adds clients to groups and removes them, based on their settings and sends. Thread-safe. */
-final class GroupRegistrar {
+public final class GroupRegistrar {
     private final GroupMembers members;
     private final MemoryAccount memory;
 
-    GroupRegistrar(ShardMessaging messaging) {
+    public GroupRegistrar(ShardMessaging messaging) {
         this.members = messaging.members();
         this.memory = messaging.memory();
     }
@@ -31,7 +31,6 @@ final class GroupRegistrar {
         leaveIfClosed(session);
     }
 
-    /** Applies a client's changed settings. */
     void updateRole(ClientSession session, ClientRole role) {
         ClientRole before = session.role();
         session.setRole(role);
@@ -43,7 +42,7 @@ final class GroupRegistrar {
     }
 
     /** Registers the client as a target for transaction checks on the topic. */
-    void addTransactionTopic(ClientSession session, String topic) {
+    public void addTransactionTopic(ClientSession session, String topic) {
         if (!session.isProducerOf(topic) && !memory.hasCapacity(MemoryUse.SUBSCRIPTIONS, 1)) {
             String unused = memory.reportRejection(MemoryUse.SUBSCRIPTIONS);
             return; // Transaction checks go to other producers of the topic instead.

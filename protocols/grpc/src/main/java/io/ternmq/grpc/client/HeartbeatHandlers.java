@@ -6,6 +6,7 @@ import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import apache.rocketmq.v2.Resource;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
@@ -29,10 +30,7 @@ public final class HeartbeatHandlers {
     }
 
     public void heartbeat(GrpcCall<HeartbeatResponse> grpcCall, HeartbeatRequest request) {
-        ClientSession session = requireSession(grpcCall);
-        if (CONSUMERS.contains(session.role().type())) {
-            String unused = NameRules.group(request.getGroup());
-        }
+        ClientSession session = requireSession(grpcCall, request.getGroup());
         if (!members.isAuthenticated(session.member())) {
             session.reauthenticate();
         }
@@ -42,17 +40,14 @@ public final class HeartbeatHandlers {
 
     public void termination(
             GrpcCall<NotifyClientTerminationResponse> grpcCall, NotifyClientTerminationRequest request) {
-        ClientSession session = requireSession(grpcCall);
-        if (CONSUMERS.contains(session.role().type())) {
-            String unused = NameRules.group(request.getGroup());
-        }
+        ClientSession session = requireSession(grpcCall, request.getGroup());
         session.markTerminated();
         sessions.remove(session);
         groupRegistrar.leave(session);
         grpcCall.succeed();
     }
 
-    private ClientSession requireSession(GrpcCall<?> grpcCall) {
+    private ClientSession requireSession(GrpcCall<?> grpcCall, Resource group) {
         ClientSession session = sessions.get(grpcCall.headers().clientId());
         if (session == null) {
             throw new CallRejectedException(
@@ -65,7 +60,9 @@ public final class HeartbeatHandlers {
                     "client id: " + grpcCall.id() + " (expected: an id that does not belong to another user)");
         }
         ClientType type = session.role().type();
-        if (type != ClientType.PRODUCER && !CONSUMERS.contains(type)) {
+        if (CONSUMERS.contains(type)) {
+            String unused = NameRules.group(group);
+        } else if (type != ClientType.PRODUCER) {
             throw new CallRejectedException(Code.UNRECOGNIZED_CLIENT_TYPE, type.name());
         }
         return session;

@@ -14,7 +14,7 @@ final class TelemetryStream {
     private final GrpcConnection connection;
     private @Nullable UnreadResponse unread;
     private boolean wantsNext;
-    private volatile boolean onEnded;
+    private volatile boolean hasEnded;
 
     TelemetryStream(ServerCall<TelemetryCommand, TelemetryCommand> call, GrpcConnection connection) {
         this.call = call;
@@ -27,7 +27,7 @@ final class TelemetryStream {
 
     /** Callable from any thread. */
     boolean isOpen() {
-        return !onEnded && !call.isCancelled();
+        return !hasEnded && !call.isCancelled();
     }
 
     void begin() {
@@ -44,7 +44,6 @@ final class TelemetryStream {
         }
     }
 
-    /** Called when the stream becomes writable again. */
     void onReady() {
         release();
         if (wantsNext) {
@@ -69,13 +68,13 @@ final class TelemetryStream {
 
     void end(Status status) {
         if (isOpen()) {
-            onEnded = true;
+            hasEnded = true;
             call.close(status, new Metadata());
         }
     }
 
     void onEnded() {
-        onEnded = true;
+        hasEnded = true;
         release();
     }
 

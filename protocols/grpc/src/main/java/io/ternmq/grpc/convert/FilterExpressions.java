@@ -11,8 +11,6 @@ public final class FilterExpressions {
     private FilterExpressions() {}
 
     /**
-     * Parses and validates a filter.
-     *
      * @param version newer subscriptions replace older ones
      * @throws CallRejectedException if the expression is invalid
      */

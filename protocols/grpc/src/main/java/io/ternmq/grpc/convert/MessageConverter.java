@@ -46,8 +46,6 @@ public final class MessageConverter {
      * The details of one delivery.
      *
      * @param receiptHandle identifies the delivery
-     * @param queueId the source queue
-     * @param offset the offset in that queue
      * @param attempt the number of deliveries to the group, including this one
      * @param invisibleMs how long the message is invisible to other consumers
      */
@@ -69,7 +67,6 @@ public final class MessageConverter {
         return message(record, topic, properties, system);
     }
 
-    /** Converts a record for a consumer that pulls by offset. */
     public Message pulled(MessageRecord record, String topic, int queueId, long offset) {
         Map<String, String> properties = propertiesOf(record);
         SystemProperties.Builder system = system(record, properties)

@@ -41,11 +41,7 @@ public final class NameRules {
         return name;
     }
 
-    /**
-     * Returns the validated group name.
-     *
-     * @throws CallRejectedException if the name is invalid
-     */
+    /** @throws CallRejectedException if the name is invalid */
     public static String group(Resource group) {
         try {
             Names.checkGroup(group.getName());

@@ -11,7 +11,6 @@ import java.util.Map;
  * Validates message properties, with the limits of RocketMQ's proxy, and separates user properties from system ones.
  */
 public final class PropertyRules {
-    /** Maximum user properties per message. */
     public static final int COUNT_MAX = 128;
     /** Maximum total size of the user properties, tag and keys. */
     public static final int BYTES_MAX = 16 * 1024;

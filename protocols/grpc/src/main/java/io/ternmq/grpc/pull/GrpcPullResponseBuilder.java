@@ -26,8 +26,8 @@ final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, Off
     }
 
     @Override
-    public RecordSink begin(int bytesExpected, boolean isQuick) {
-        ResponseMessages batch = ResponseMessages.begin(isQuick);
+    public RecordSink begin(int bytesExpected, boolean onEventLoop) {
+        ResponseMessages batch = ResponseMessages.begin(onEventLoop);
         MessageConverter views = new MessageConverter();
         MessageRecord record = new MessageRecord();
         messages = batch;
@@ -47,7 +47,7 @@ final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, Off
 
     @Override
     public boolean needsReaderThread() {
-        return messages.isLaborious();
+        return messages.needsReaderThread();
     }
 
     @Override

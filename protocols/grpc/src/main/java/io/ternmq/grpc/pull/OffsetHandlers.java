@@ -8,7 +8,6 @@ import apache.rocketmq.v2.QueryOffsetRequest;
 import apache.rocketmq.v2.QueryOffsetResponse;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
-import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
@@ -51,16 +50,15 @@ public final class OffsetHandlers {
                 topic,
                 request.getMessageQueue().getId(),
                 request.getOffset(),
-                new CallCallback<>(grpcCall, committed -> grpcCall.succeed()));
+                grpcCall.then(committed -> grpcCall.succeed()));
     }
 
-    /** Returns a group's committed offset. */
     public void get(GrpcCall<GetOffsetResponse> grpcCall, GetOffsetRequest request) {
         ShardSession shard = messaging.session(grpcCall);
         String topic = topic(shard, request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
         String group = NameRules.group(request.getGroup());
-        shard.committed(group, topic, queueId, new CallCallback<>(grpcCall, offset -> {
+        shard.committed(group, topic, queueId, grpcCall.then(offset -> {
             if (offset == ShardSession.NONE) {
                 grpcCall.reject(
                         Code.OFFSET_NOT_FOUND,
@@ -89,8 +87,7 @@ public final class OffsetHandlers {
                             "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
                 }
                 long timeMs = Times.ms(request.getTimestamp());
-                shard.offsetAt(
-                        topic, queueId, timeMs, new CallCallback<>(grpcCall, offset -> respond(grpcCall, offset)));
+                shard.offsetAt(topic, queueId, timeMs, grpcCall.then(offset -> respond(grpcCall, offset)));
             }
             case UNRECOGNIZED ->
                 throw new CallRejectedException(

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param isOfRetryTopic whether the queue belongs to the group's retry topic
- * @param queueId the queue
- * @param offset the message's offset
  * @param popTimeMs when the message was delivered or its deadline last changed
  */
 record GrpcReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long popTimeMs) {

@@ -25,11 +25,7 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
     private ResponseMessages messages = ResponseMessages.NONE;
     private long popTimeMs;
 
-    /**
-     * Creates the builder.
-     *
-     * @param clock provides the delivery timestamp, from which clients measure response latency
-     */
+    /** @param clock provides the delivery timestamp, from which clients measure response latency */
     GrpcReceiveResponseBuilder(
             GrpcCall<ReceiveMessageResponse> grpcCall,
             Receive request,
@@ -47,8 +43,8 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
     }
 
     @Override
-    public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
-        ResponseMessages batch = ResponseMessages.begin(isQuick);
+    public LeasedMessageSink begin(int bytesExpected, boolean onEventLoop) {
+        ResponseMessages batch = ResponseMessages.begin(onEventLoop);
         MessageConverter views = new MessageConverter();
         messages = batch;
         return (record, lease) -> {
@@ -74,7 +70,7 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
 
     @Override
     public boolean needsReaderThread() {
-        return messages.isLaborious();
+        return messages.needsReaderThread();
     }
 
     @Override

@@ -11,13 +11,13 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Status;
-import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
@@ -59,13 +59,11 @@ public final class LeaseHandlers {
                 leases.add(handle.lease(group, topic));
             }
         }
-        messaging
-                .session(grpcCall)
-                .settle(
-                        leases,
-                        Settlement.ACKNOWLEDGED,
-                        new CallCallback<>(
-                                grpcCall, settled -> respond(grpcCall, request, handles, settled.iterator())));
+        ShardSession shard = messaging.session(grpcCall);
+        shard.settle(
+                leases,
+                Settlement.ACKNOWLEDGED,
+                grpcCall.then(settled -> respond(grpcCall, request, handles, settled.iterator())));
     }
 
     private static void respond(
@@ -104,29 +102,24 @@ public final class LeaseHandlers {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
         GrpcReceiptHandle handle = handle(request.getReceiptHandle());
         long invisibleMs = Math.max(1, ReceiveLimits.invisible(Times.ms(request.getInvisibleDuration()), 0));
-        messaging
-                .session(grpcCall)
-                .settle(
-                        lease,
-                        new Settlement.Extended(invisibleMs),
-                        new CallCallback<>(grpcCall, changed -> respond(grpcCall, handle, changed)));
+        ShardSession shard = messaging.session(grpcCall);
+        shard.settle(
+                lease,
+                new Settlement.Extended(invisibleMs),
+                grpcCall.then(changed -> respond(grpcCall, handle, changed)));
     }
 
-    /** Moves a message to the dead-letter queue. */
     public void forward(
             GrpcCall<ForwardMessageToDeadLetterQueueResponse> grpcCall,
             ForwardMessageToDeadLetterQueueRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
-        messaging
-                .session(grpcCall)
-                .settle(
-                        lease,
-                        Settlement.DEAD_LETTERED,
-                        new CallCallback<>(
-                                grpcCall,
-                                result -> grpcCall.respond(ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                        .setStatus(status(result.status()))
-                                        .build())));
+        ShardSession shard = messaging.session(grpcCall);
+        shard.settle(
+                lease,
+                Settlement.DEAD_LETTERED,
+                grpcCall.then(result -> grpcCall.respond(ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                        .setStatus(status(result.status()))
+                        .build())));
     }
 
     private static void respond(

@@ -13,6 +13,7 @@ import io.ternmq.grpc.convert.Times;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.node.messaging.ShardSession;
 import org.jspecify.annotations.Nullable;
 
 /** Handles receive requests, which deliver messages under a lease. Callable from any event loop. */
@@ -41,11 +42,10 @@ public final class ReceiveHandler {
         SessionLeaseRenewal renewal = request.getAutoRenew()
                 ? new SessionLeaseRenewal(sessions, grpcCall.headers().clientId(), grpcCall.connection())
                 : null;
-        messaging
-                .session(grpcCall)
-                .receive(
-                        renewal == null ? receive : receive.renewWhile(renewal::isWanted),
-                        new GrpcReceiveResponseBuilder(grpcCall, receive, renewal, messaging.clock()));
+        ShardSession shard = messaging.session(grpcCall);
+        shard.receive(
+                renewal == null ? receive : receive.renewWhile(renewal::isWanted),
+                new GrpcReceiveResponseBuilder(grpcCall, receive, renewal, messaging.clock()));
     }
 
     /**

@@ -26,7 +26,7 @@ public final class ReceiveLimits {
      * The invisible time of auto-renewed leases. If the client crashes, its messages are redelivered within this time.
      */
     static final long RENEWED_MS = 30_000;
-    /** Maximum messages per acknowledgement request. */
+
     static final int ACKNOWLEDGED_COUNT_MAX = 1_024;
     /**
      * Maximum length of a request's attempt id. The server remembers for a while which messages it delivered for that
@@ -36,11 +36,7 @@ public final class ReceiveLimits {
 
     private ReceiveLimits() {}
 
-    /**
-     * Validates an invisible time.
-     *
-     * @throws CallRejectedException if it is out of range
-     */
+    /** @throws CallRejectedException if it is out of range */
     static long invisible(long ms, long minMs) {
         if (ms < minMs) {
             throw new CallRejectedException(
@@ -56,7 +52,6 @@ public final class ReceiveLimits {
     /**
      * Returns the effective long-poll time.
      *
-     * @param requestedMs the requested time
      * @param remainingMs the time until the call's deadline
      * @throws CallRejectedException if the deadline is too close for a response
      */

@@ -14,20 +14,15 @@ public final class ResponseMessages {
     private final List<Message> messages = new ArrayList<>();
     private final long decompressBytesMax;
     private long compressedBytes;
-    private boolean isLaborious;
+    private boolean needsReaderThread;
     private long bytes;
 
     private ResponseMessages(long decompressBytesMax) {
         this.decompressBytesMax = decompressBytesMax;
     }
 
-    /**
-     * Starts a response.
-     *
-     * @param isQuick whether it is built on an event loop, which limits decompression
-     */
-    public static ResponseMessages begin(boolean isQuick) {
-        return new ResponseMessages(isQuick ? ReceiveLimits.EVENT_LOOP_DECOMPRESS_BYTES_MAX : Long.MAX_VALUE);
+    public static ResponseMessages begin(boolean onEventLoop) {
+        return new ResponseMessages(onEventLoop ? ReceiveLimits.EVENT_LOOP_DECOMPRESS_BYTES_MAX : Long.MAX_VALUE);
     }
 
     /** Returns whether the record may be converted for this response. The converted message may still be too large. */
@@ -36,8 +31,8 @@ public final class ResponseMessages {
             return false;
         }
         compressedBytes += MessageConverter.isCompressed(record) ? record.bodyLength() : 0;
-        isLaborious = compressedBytes > decompressBytesMax;
-        return !isLaborious;
+        needsReaderThread = compressedBytes > decompressBytesMax;
+        return !needsReaderThread;
     }
 
     /** Adds a converted message. Returns false if it does not fit. */
@@ -52,15 +47,14 @@ public final class ResponseMessages {
     }
 
     /** Returns whether the decompression limit was exceeded, so that a reader thread must repeat the read. */
-    public boolean isLaborious() {
-        return isLaborious;
+    public boolean needsReaderThread() {
+        return needsReaderThread;
     }
 
     public List<Message> messages() {
         return messages;
     }
 
-    /** Returns the approximate total size. */
     public long bytes() {
         return bytes;
     }

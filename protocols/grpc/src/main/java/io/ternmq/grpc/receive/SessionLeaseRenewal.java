@@ -22,18 +22,12 @@ final class SessionLeaseRenewal {
     private volatile @Nullable ClientSession holder;
     private volatile boolean isDelivered;
 
-    /**
-     * Creates the renewal.
-     *
-     * @param connection the connection of the receive call
-     */
     SessionLeaseRenewal(ClientSessions sessions, String clientId, GrpcConnection connection) {
         this.sessions = sessions;
         this.clientId = clientId;
         this.connection = connection;
     }
 
-    /** Called when the messages are delivered. */
     void onDelivered() {
         holder = sessions.get(clientId);
         isDelivered = true;

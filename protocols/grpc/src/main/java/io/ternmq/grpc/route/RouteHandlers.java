@@ -26,14 +26,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Handles route and assignment queries. Responses use the endpoints that the client connected to, if it sends them.
- */
+/** Handles route and assignment queries. Responses use the endpoints that the client connected to, if it sends them. */
 public final class RouteHandlers {
     /** Stands for all queues of a topic. */
     private static final int ANY_QUEUE = -1;
 
-    /** Maximum addresses in a client's endpoints. */
     private static final int ADDRESSES_MAX = 16;
     /** Maximum size of the endpoints, which the response repeats for every queue. */
     private static final int ENDPOINTS_BYTES_MAX = 1_024;

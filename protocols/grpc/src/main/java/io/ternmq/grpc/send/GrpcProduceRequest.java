@@ -27,11 +27,7 @@ final class GrpcProduceRequest implements ProduceRequest {
     private final long nowMs;
     private int next;
 
-    /**
-     * Creates the request.
-     *
-     * @param nowMs the shard's time
-     */
+    /** @param nowMs the shard's time */
     GrpcProduceRequest(String topic, List<Message> messages, long contentBytes, long nowMs) {
         this.topic = topic;
         this.messages = messages;

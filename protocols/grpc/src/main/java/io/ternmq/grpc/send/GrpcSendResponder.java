@@ -15,7 +15,6 @@ import java.util.Objects;
  * Responds to a send with each message's offset. The responder lives until the write is durable, so it retains only
  * the message ids and not the whole request.
  *
- * @param ids the producer's message ids
  * @param isHalf whether the request is a single transactional (half) message
  */
 record GrpcSendResponder(

@@ -1,46 +1,50 @@
 package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.EndTransactionRequest;
+import apache.rocketmq.v2.EndTransactionResponse;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.RecallMessageRequest;
+import apache.rocketmq.v2.RecallMessageResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.TransactionResolution;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.call.Statuses;
-import io.ternmq.grpc.client.TransactionProducers;
+import io.ternmq.grpc.client.ClientSession;
+import io.ternmq.grpc.client.ClientSessions;
+import io.ternmq.grpc.client.GroupRegistrar;
 import io.ternmq.grpc.convert.NameRules;
+import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.node.messaging.ShardSession;
 import java.util.List;
 
 /**
- * Handles send requests. A request's messages are stored atomically in one queue of one topic. Callable from any event
- * loop.
+ * Handles producers' requests. A send's messages are stored atomically in one queue of one topic. Callable from any
+ * event loop.
  */
 public final class SendHandler {
     private final Messaging allShards;
     private final ShardMessaging messaging;
     private final InboundBytes inbound;
-    private final TransactionProducers producers;
+    private final ClientSessions sessions;
+    private final GroupRegistrar registrar;
     private final SendRateLimiter rateLimiter;
 
-    /**
-     * Creates the handler.
-     *
-     * @param inbound signals overload
-     * @param producers registers targets for transaction checks
-     */
-    public SendHandler(
-            Messaging allShards, ShardMessaging messaging, InboundBytes inbound, TransactionProducers producers) {
+    public SendHandler(Messaging allShards, ShardMessaging messaging, InboundBytes inbound, ClientSessions sessions) {
         this.messaging = messaging;
         this.allShards = allShards;
         this.rateLimiter = new SendRateLimiter(messaging::timeMs);
         this.inbound = inbound;
-        this.producers = producers;
+        this.sessions = sessions;
+        this.registrar = new GroupRegistrar(messaging);
     }
 
     public void send(GrpcCall<SendMessageResponse> grpcCall, SendMessageRequest request) {
@@ -54,8 +58,9 @@ public final class SendHandler {
         List<String> ids = messages.stream()
                 .map(message -> message.getSystemProperties().getMessageId())
                 .toList();
-        if (isHalf) {
-            producers.register(grpcCall.id(), topic);
+        ClientSession producer = isHalf ? sessions.get(grpcCall.id()) : null;
+        if (producer != null) { // clients need not declare their topics
+            registrar.addTransactionTopic(producer, topic);
         }
         var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), messaging.timeMs());
         var responder = new GrpcSendResponder(
@@ -68,6 +73,37 @@ public final class SendHandler {
         } else {
             allShards.sendByKey(messaging, grpcCall, Profile.GRPC, produce, orderingKey, responder);
         }
+    }
+
+    public void endTransaction(GrpcCall<EndTransactionResponse> grpcCall, EndTransactionRequest request) {
+        String topic = NameRules.topic(request.getTopic());
+        if (request.getTransactionId().isBlank()) {
+            throw new CallRejectedException(Code.INVALID_TRANSACTION_ID, "transaction id cannot be empty");
+        }
+        TransactionId id = TransactionId.decode(request.getTransactionId());
+        if (id == null) {
+            throw new CallRejectedException(
+                    Code.INVALID_TRANSACTION_ID,
+                    "transaction id: '" + request.getTransactionId() + "' (expected: an id from a send response)");
+        }
+        boolean commits = request.getResolution() == TransactionResolution.COMMIT;
+        if (commits || request.getResolution() == TransactionResolution.ROLLBACK) {
+            ShardSession shard = messaging.session(grpcCall);
+            shard.endTransaction(id.position(), id.offset(), topic, commits, grpcCall.then(done -> grpcCall.succeed()));
+        } else {
+            grpcCall.succeed(); // A transaction check will follow.
+        }
+    }
+
+    public void recall(GrpcCall<RecallMessageResponse> grpcCall, RecallMessageRequest request) {
+        ShardSession shard = messaging.session(grpcCall);
+        shard.recall(
+                NameRules.topic(request.getTopic()),
+                request.getRecallHandle(),
+                grpcCall.then(uniqueKey -> grpcCall.respond(RecallMessageResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .setMessageId(uniqueKey)
+                        .build())));
     }
 
     private static String topic(List<Message> messages) {

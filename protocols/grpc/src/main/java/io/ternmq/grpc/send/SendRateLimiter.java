@@ -19,11 +19,7 @@ final class SendRateLimiter {
         this.clock = clock;
     }
 
-    /**
-     * Checks the rate.
-     *
-     * @throws CallRejectedException if the connection is too far ahead
-     */
+    /** @throws CallRejectedException if the connection is too far ahead */
     void check(GrpcCall<?> grpcCall) {
 
         if (waitMs(grpcCall) > AHEAD_MS_MAX) {

@@ -40,8 +40,6 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
     private InternalProtocolNegotiator.@Nullable ProtocolNegotiator tls;
 
     /**
-     * Creates the negotiator.
-     *
      * @param context supplies the context for each TLS connection
      * @param isTlsRequired whether plaintext connections are closed
      * @param backgroundExecutor runs slow work off the event loops

@@ -138,7 +138,7 @@ public final class AccountHandler implements RemotingHandler {
                         .toList());
     }
 
-    private static Map<String, String> fields(ByteBuf body) {
+    static Map<String, String> fields(ByteBuf body) {
         byte[] bytes = ByteBufUtil.getBytes(body);
         return MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
     }

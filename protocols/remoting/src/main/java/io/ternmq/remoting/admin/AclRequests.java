@@ -8,7 +8,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.AclBody;
-import io.ternmq.remoting.body.JsonArray;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.UserRow;
 import io.ternmq.remoting.connection.Exchange;
 import java.util.List;
@@ -33,16 +33,12 @@ public final class AclRequests {
     private void putUser(Exchange exchange, RemotingFrame request, AccountAdmin.Mode mode) {
         String name = request.getRequired("username");
         AccountChange change = UserRow.parse(request.body()).change();
-        admin.updateServer(exchange, server -> {
-            AccountView unused = server.accounts().put(name, change, mode);
-        });
+        admin.change(exchange, server -> server.accounts().put(name, change, mode));
     }
 
     public void deleteUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
-        admin.updateServer(exchange, server -> {
-            AccountView unused = server.accounts().delete(name);
-        });
+        admin.change(exchange, server -> server.accounts().delete(name));
     }
 
     public void getUser(Exchange exchange, RemotingFrame request) {
@@ -50,12 +46,11 @@ public final class AclRequests {
         admin.queryServer(exchange, server -> UserRow.of(server.accounts().get(name)));
     }
 
-    /** Lists the users whose names contain the filter text. */
     public void listUsers(Exchange exchange, RemotingFrame request) {
         String text = text(request, "filter");
         admin.queryServer(
                 exchange,
-                server -> new JsonArray(server.accounts().list().stream()
+                server -> JsonObjectBody.array(server.accounts().list().stream()
                         .filter(user -> user.name().contains(text))
                         .map(UserRow::of)
                         .toList()));
@@ -80,16 +75,12 @@ public final class AclRequests {
     public void deleteAcl(Exchange exchange, RemotingFrame request) {
         String name = AclBody.user(request.getRequired("subject"));
         String resource = text(request, "resource");
-        admin.updateServer(exchange, server -> {
-            AccountView unused;
-            if (resource.isEmpty()) {
-                AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
-                unused = server.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE);
-            } else {
-                Grant.Resource subject = AclBody.subject(resource);
-                unused = server.accounts().revoke(name, subject);
-            }
-        });
+        AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
+        admin.change(
+                exchange,
+                server -> resource.isEmpty()
+                        ? server.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE)
+                        : server.accounts().revoke(name, AclBody.subject(resource)));
     }
 
     public void getAcl(Exchange exchange, RemotingFrame request) {
@@ -103,7 +94,7 @@ public final class AclRequests {
         String resource = text(request, "resourceFilter");
         admin.queryServer(
                 exchange,
-                server -> new JsonArray(server.accounts().list().stream()
+                server -> JsonObjectBody.array(server.accounts().list().stream()
                         .filter(user -> ("User:" + user.name()).contains(subject))
                         .filter(user -> user.grants().stream()
                                 .anyMatch(grant -> AclBody.resource(grant).contains(resource)))

@@ -29,7 +29,6 @@ public final class AdminExchanges {
         return admin;
     }
 
-    /** Runs a request on the whole server. */
     <T> void onServer(Exchange exchange, Function<ServerAdmin, T> request, Consumer<T> next) {
         then(
                 exchange,
@@ -47,7 +46,6 @@ public final class AdminExchanges {
         then(exchange, admin.diagnose(exchange.connection().principal(), request), next);
     }
 
-    /** Responds with this shard's result as JSON. */
     void query(Exchange exchange, Function<AdminAreas, JsonBody> request) {
         onShard(exchange, areas -> request.apply(areas).toBytes(), exchange::succeed);
     }
@@ -63,6 +61,11 @@ public final class AdminExchanges {
     /** Changes this shard, and responds once the change is durable. */
     void update(Exchange exchange, Consumer<AdminAreas> request) {
         updateServer(exchange, server -> request.accept(server.shard(admin.brokerName())));
+    }
+
+    /** Like {@link #updateServer}, for a change whose result the client does not get. */
+    void change(Exchange exchange, Function<ServerAdmin, ?> request) {
+        onServer(exchange, request, result -> exchange.succeed());
     }
 
     void updateServer(Exchange exchange, Consumer<ServerAdmin> request) {

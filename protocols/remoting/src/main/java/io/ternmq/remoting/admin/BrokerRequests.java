@@ -73,8 +73,7 @@ public final class BrokerRequests {
             if (value.isEmpty()) {
                 exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no value for '" + key + "' in " + namespace);
             } else {
-                exchange.begin(ResponseCode.SUCCESS, null).field("value", value.get());
-                exchange.end();
+                exchange.succeed("value", value.get());
             }
         });
     }
@@ -111,9 +110,6 @@ public final class BrokerRequests {
                     shard.cluster().offerWrites(offered);
                     return shard.topics().allSettings().size();
                 },
-                topicCount -> {
-                    exchange.begin(ResponseCode.SUCCESS, null).field(countField, topicCount);
-                    exchange.end();
-                });
+                topicCount -> exchange.succeed(countField, topicCount));
     }
 }

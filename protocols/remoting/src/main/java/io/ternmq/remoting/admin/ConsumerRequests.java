@@ -57,7 +57,6 @@ public final class ConsumerRequests {
         void complete(@Nullable String rejection, Runnable response);
     }
 
-    /** Requests a consumer's running info. */
     public void describe(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         Member member = member(group, request.get("clientId"));

@@ -162,7 +162,6 @@ public final class GroupOffsetRequests {
         });
     }
 
-    /** Copies one group's offsets to another group. */
     public void copy(Exchange exchange, RemotingFrame request) {
         String from = request.getRequired("srcGroup");
         String to = request.getRequired("destGroup");

@@ -106,13 +106,11 @@ public final class GroupRequests {
         admin.update(exchange, shard -> shard.members().setMode(body.group(), body.topic(), mode, body.sharedCount()));
     }
 
-    /** Lists the groups that consume a topic. */
     public void consumersOfTopic(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         admin.queryDiagnostics(exchange, shard -> JsonObjectBody.of("groupList", shard.groupsOf(topic)));
     }
 
-    /** Lists the topics that a group consumes. */
     public void topicsOfGroup(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         admin.queryDiagnostics(
@@ -169,7 +167,7 @@ public final class GroupRequests {
         exchange.succeed(JsonObjectBody.of("connectionSet", connections(members))
                 .with("consumeFromWhere", ConsumerEnumNames.of(kind.start()))
                 .with("consumeType", ConsumerEnumNames.of(kind.fetch()))
-                .with("messageModel", ConsumerEnumNames.of(kind.sharing()))
+                .with("messageModel", kind.sharing().name())
                 .with("subscriptionTable", subscriptions));
     }
 

@@ -133,9 +133,7 @@ public final class MessageRequests {
                 result -> next.accept(result.records, result.number));
     }
 
-    /**
-     * Lists the next scheduled messages (a TernMQ extension). The {@code topic} and {@code id} fields are optional.
-     */
+    /** Lists the next scheduled messages (a TernMQ extension). The {@code topic} and {@code id} fields are optional. */
     public void timers(Exchange exchange, RemotingFrame request) {
         int count = request.getInt("count");
         String topic = Objects.requireNonNullElse(request.get("topic"), "");
@@ -160,7 +158,6 @@ public final class MessageRequests {
                 .with("recallHandle", timer.handle().isEmpty() ? null : timer.handle());
     }
 
-    /** Returns the number of pending scheduled messages per topic. */
     public void timerCounts(Exchange exchange, RemotingFrame request) {
         long nowMs = context.clock().time();
         admin.query(exchange, shard -> {

@@ -1,15 +1,11 @@
 package io.ternmq.remoting.admin;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.Map;
 import java.util.Objects;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Handles the TernMQ-specific request for schedules. The header has an {@code action} and usually a {@code name}; the
@@ -27,7 +23,7 @@ public final class ScheduleHandler implements RemotingHandler {
     public void handle(Exchange exchange, RemotingFrame request) {
         String action = request.getRequired("action");
         String name = Objects.requireNonNullElse(request.get("name"), "");
-        Map<String, String> fields = fields(request.body());
+        Map<String, String> fields = AccountHandler.fields(request.body());
         AdminExchanges.then(
                 exchange,
                 admin.port()
@@ -40,10 +36,5 @@ public final class ScheduleHandler implements RemotingHandler {
                                 schedules -> JsonObjectBody.of("schedules", schedules)
                                         .toBytes()),
                 exchange::succeed);
-    }
-
-    private static Map<String, String> fields(ByteBuf body) {
-        byte[] bytes = ByteBufUtil.getBytes(body);
-        return MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 }

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests for topics. */
 public final class TopicRequests {
-    /** Maximum number of index entries per response. */
     private static final int INDEX_ROWS_MAX = 1_024;
 
     private final RemotingContext context;

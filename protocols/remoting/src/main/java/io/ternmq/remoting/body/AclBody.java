@@ -27,13 +27,9 @@ public final class AclBody {
     }
 
     public static List<Grant> parse(ByteBuf body) {
-        List<Grant> grants = new ArrayList<>();
-        JsonStreams.readObject(body, (name, value) -> {
-            if (name.equals("policies")) {
-                JsonStreams.readArray(value, AclBody::policy).forEach(grants::addAll);
-            }
-        });
-        return grants;
+        return JsonStreams.readList(body, "policies", AclBody::policy).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Grant> policy(JsonParser json) throws IOException {

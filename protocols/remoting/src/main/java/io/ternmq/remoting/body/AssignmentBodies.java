@@ -11,14 +11,11 @@ public final class AssignmentBodies {
     /**
      * How a group consumes a topic.
      *
-     * @param topic the topic
-     * @param group the group
      * @param mode the request mode as sent by the client, PULL or POP
      * @param sharedCount the number of other members that a member shares its queues with
      */
     public record Mode(String topic, String group, String mode, int sharedCount) {}
 
-    /** A member's request for its assignment. */
     public record Query(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
 
     public static Query query(ByteBuf body) {

@@ -3,7 +3,6 @@ package io.ternmq.remoting.body;
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -14,11 +13,9 @@ public final class BatchAcknowledgeBody {
     /**
      * The acknowledged messages of one queue from one POP response.
      *
-     * @param group the consumer group
      * @param topic the topic name used by the client
      * @param mark a digit that tells whether the queue belongs to the topic or to the group's retry topic
      * @param startOffset the message offset that bit 0 of {@code offsets} stands for
-     * @param queueId the queue
      * @param popTimeMs when the messages were delivered
      * @param offsets one bit per acknowledged message; must not be modified
      */
@@ -26,13 +23,7 @@ public final class BatchAcknowledgeBody {
             String group, String topic, char mark, long startOffset, int queueId, long popTimeMs, BitSet offsets) {}
 
     public static List<Row> parse(ByteBuf body) {
-        List<Row> rows = new ArrayList<>();
-        JsonStreams.readObject(body, (name, value) -> {
-            if (name.equals("acks")) {
-                rows.addAll(JsonStreams.readArray(value, BatchAcknowledgeBody::row));
-            }
-        });
-        return rows;
+        return JsonStreams.readList(body, "acks", BatchAcknowledgeBody::row);
     }
 
     /** Returns the broker that the request is for, or an empty string. */

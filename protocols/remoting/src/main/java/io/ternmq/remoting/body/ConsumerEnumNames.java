@@ -36,10 +36,6 @@ public final class ConsumerEnumNames {
         };
     }
 
-    public static String of(Sharing sharing) {
-        return sharing.name();
-    }
-
     static Start start(String name) {
         return switch (name) {
             case "CONSUME_FROM_FIRST_OFFSET" -> Start.FIRST;

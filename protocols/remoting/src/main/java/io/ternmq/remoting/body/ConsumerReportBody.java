@@ -9,6 +9,7 @@ import io.ternmq.admin.ConsumerReport.Pace;
 import io.ternmq.admin.ConsumerReport.Wanted;
 import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.admin.ConsumerTrial.Verdict;
+import io.ternmq.protocol.member.TopicSubscription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -50,6 +51,13 @@ public final class ConsumerReportBody {
         return new ConsumerReport(builder.settings, builder.subscriptions, held, builder.topicRates, builder.threads);
     }
 
+    /** Returns only the subscriptions of a consumer's running info. */
+    public static List<TopicSubscription> subscriptionsOf(ByteBuf body) {
+        String set = NonStandardJson.extract(body.toString(StandardCharsets.UTF_8), "subscriptionSet");
+        ByteBuf object = Unpooled.copiedBuffer("{\"subscriptionSet\":" + set + "}", StandardCharsets.UTF_8);
+        return JsonStreams.readList(object, "subscriptionSet", new SubscriptionJson.Reader());
+    }
+
     /** Parses the result of a consume-directly request. */
     public static ConsumerTrial consumeResult(ByteBuf body) {
         Map<String, String> fields = fields(body.toString(StandardCharsets.UTF_8));
@@ -89,7 +97,6 @@ public final class ConsumerReportBody {
         }
     }
 
-    /** Returns the scalar fields of a JSON object. */
     private static Map<String, String> fields(String object) {
         Map<String, String> fields = new HashMap<>();
         read(object, (name, value) -> {

@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBuf;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupAdmin.Backoff;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer group's settings in RocketMQ's format.
  *
- * @param name the group name
  * @param consumeEnabled whether members receive messages
  * @param broadcastEnabled whether members may use broadcasting mode
  * @param ordered whether the group is declared as an ordered consumer
- * @param retryQueues the number of queues of its retry topic
  * @param retryMax the maximum number of retries of a failed message
  * @param notifyMembers whether members are notified of membership changes
  * @param attributes the attributes; in a request, a '+' prefix sets one and '-' removes it
@@ -59,13 +56,7 @@ public record GroupRow(
     }
 
     public static List<GroupRow> parseList(ByteBuf body) {
-        List<GroupRow> groups = new ArrayList<>();
-        JsonStreams.readObject(body, (name, value) -> {
-            if (name.equals("groupConfigList")) {
-                groups.addAll(JsonStreams.readArray(value, GroupRow::parse));
-            }
-        });
-        return groups;
+        return JsonStreams.readList(body, "groupConfigList", GroupRow::parse);
     }
 
     private static GroupRow parse(JsonParser json) throws IOException {

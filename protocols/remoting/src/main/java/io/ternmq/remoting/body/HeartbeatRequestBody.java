@@ -12,11 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The heartbeat that a client sends every 30 seconds.
  *
- * @param clientId the client id
  * @param fingerprint a hash of the subscriptions; 0 if the client does not support it
  * @param abridged whether the subscriptions are omitted because they are unchanged
- * @param producerGroups the client's producer groups
- * @param consumers the client's consumer groups
  */
 public record HeartbeatRequestBody(
         String clientId, int fingerprint, boolean abridged, List<String> producerGroups, List<Consumer> consumers) {
@@ -62,13 +59,7 @@ public record HeartbeatRequestBody(
         return group[0];
     }
 
-    /**
-     * One consumer group of the client.
-     *
-     * @param group the group name
-     * @param kind the consume mode
-     * @param subscriptions the subscriptions
-     */
+    /** One consumer group of the client. */
     public record Consumer(String group, ConsumerKind kind, List<TopicSubscription> subscriptions) {
         private static Consumer parse(JsonParser json, SubscriptionJson.Reader reader) throws IOException {
             ConsumerDataBuilder builder = new ConsumerDataBuilder(reader);

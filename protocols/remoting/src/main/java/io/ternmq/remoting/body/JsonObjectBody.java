@@ -3,6 +3,7 @@ package io.ternmq.remoting.body;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,10 @@ public final class JsonObjectBody implements JsonBody {
 
     public static JsonObjectBody of(String name, @Nullable Object value) {
         return new JsonObjectBody().with(name, value);
+    }
+
+    public static JsonBody array(List<JsonBody> elements) {
+        return json -> write(json, elements);
     }
 
     /** Adds a field unless its value is null, and returns this object. */

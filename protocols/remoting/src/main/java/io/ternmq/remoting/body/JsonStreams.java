@@ -10,8 +10,8 @@ import io.netty.buffer.ByteBufInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +38,7 @@ final class JsonStreams {
     }
 
     static String toText(JsonBody body) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            body.writeTo(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return new String(toBytes(body), StandardCharsets.UTF_8);
     }
 
     /** Parses one object from the readable bytes and passes its fields to the reader. */
@@ -56,6 +50,17 @@ final class JsonStreams {
         } catch (IOException e) {
             throw new BodyFormatException("body: " + firstLine(e) + " (expected: a JSON object)", e);
         }
+    }
+
+    /** Parses one object and returns the elements of its array of that name; empty if it has none. */
+    static <T> List<T> readList(ByteBuf body, String field, ElementReader<T> reader) {
+        List<T> elements = new ArrayList<>();
+        readObject(body, (name, value) -> {
+            if (name.equals(field)) {
+                elements.addAll(readArray(value, reader));
+            }
+        });
+        return elements;
     }
 
     /** Reads the object at the parser's position. Fields that the reader does not consume are skipped. */
@@ -96,7 +101,6 @@ final class JsonStreams {
         return elements;
     }
 
-    /** Reads the object at the parser's position as a map of strings. */
     static Map<String, String> readStringMap(JsonParser json) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         readFields(json, (name, value) -> texts.put(name, value.getText()));

@@ -6,8 +6,6 @@ import java.io.IOException;
 /**
  * A queue as clients identify it (RocketMQ's MessageQueue).
  *
- * @param topic the topic name
- * @param brokerName the broker that hosts the queue
  * @param queueId the queue's number within the topic and broker
  */
 public record QueueName(String topic, String brokerName, int queueId) implements JsonBody {

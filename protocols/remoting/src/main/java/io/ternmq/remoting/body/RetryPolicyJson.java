@@ -32,11 +32,7 @@ final class RetryPolicyJson {
                 .with("type", CUSTOMIZED);
     }
 
-    /**
-     * Parses a policy.
-     *
-     * @throws BodyFormatException if the policy is invalid
-     */
+    /** @throws BodyFormatException if the policy is invalid */
     static Backoff parse(JsonParser json) throws IOException {
         Builder builder = new Builder();
         try {

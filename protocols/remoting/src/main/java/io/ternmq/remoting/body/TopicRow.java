@@ -4,17 +4,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.admin.TopicAdmin;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
  * A topic's settings in RocketMQ's format.
  *
- * @param name the topic name
- * @param readQueues the number of readable queues
- * @param writeQueues the number of writable queues
- * @param permission the permission bits
  * @param ordered whether the topic is declared as ordered
  * @param attributes the attributes; in a request, a '+' prefix sets one and '-' removes it
  */
@@ -35,13 +30,7 @@ public record TopicRow(
     }
 
     public static List<TopicRow> parseList(ByteBuf body) {
-        List<TopicRow> topics = new ArrayList<>();
-        JsonStreams.readObject(body, (name, value) -> {
-            if (name.equals("topicConfigList")) {
-                topics.addAll(JsonStreams.readArray(value, TopicRow::parse));
-            }
-        });
-        return topics;
+        return JsonStreams.readList(body, "topicConfigList", TopicRow::parse);
     }
 
     private static TopicRow parse(JsonParser json) throws IOException {

@@ -7,7 +7,6 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.LockBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.List;
 
@@ -16,24 +15,15 @@ public final class LockHandler implements RemotingHandler {
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         LockBody body = LockBody.parse(request.body());
+        ShardSession session = exchange.session();
         List<ShardSession.TopicPartition> queues = body.queues().stream()
                 .map(exchange.connection()::toLocal)
                 .map(queue -> new ShardSession.TopicPartition(queue.topic(), queue.brokerName(), queue.queueId()))
                 .toList();
         if (request.code() == RequestCode.UNLOCK_BATCH_MQ) {
-            exchange.session()
-                    .unlock(
-                            body.group(),
-                            body.clientId(),
-                            queues,
-                            new ExchangeCallback<>(exchange, count -> exchange.succeed()));
+            session.unlock(body.group(), body.clientId(), queues, exchange.thenSucceed());
         } else {
-            exchange.session()
-                    .lock(
-                            body.group(),
-                            body.clientId(),
-                            queues,
-                            new ExchangeCallback<>(exchange, held -> respond(exchange, held)));
+            session.lock(body.group(), body.clientId(), queues, exchange.then(held -> respond(exchange, held)));
         }
     }
 

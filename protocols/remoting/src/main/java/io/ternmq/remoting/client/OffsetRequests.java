@@ -7,7 +7,6 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
 
@@ -17,7 +16,6 @@ public final class OffsetRequests {
 
     private OffsetRequests() {}
 
-    /** Commits a group's offset. */
     public static void commit(Exchange exchange, RemotingFrame request) {
         exchange.session()
                 .commit(
@@ -25,7 +23,7 @@ public final class OffsetRequests {
                         request.getRequired("topic"),
                         request.getInt("queueId"),
                         request.getLong("commitOffset"),
-                        new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
+                        exchange.thenSucceed());
     }
 
     /**
@@ -42,26 +40,27 @@ public final class OffsetRequests {
         boolean startsAtZero = request.getBoolean("setZeroIfNotFound", true);
         Consumer<Long> callback = offset -> {
             if (offset != ShardSession.NONE) {
-                respond(exchange, "offset", offset);
+                exchange.succeed("offset", offset);
             } else if (startsAtZero && exchange.session().isFirstMessageRecent(topic, queueId)) {
-                respond(exchange, "offset", 0);
+                exchange.succeed("offset", 0);
             } else {
                 exchange.respond(
                         ResponseCode.QUERY_NOT_FOUND,
                         "the group '" + group + "' has no offset for queue " + queueId + " of '" + topic + "'");
             }
         };
-        exchange.session().committed(group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
+        exchange.session()
+                .committed(group, topic, queueId, exchange.then(callback, rejection -> exchange.endWithoutResponse()));
     }
 
     /** Returns a queue's first offset. Like the other offset queries, returns 0 for an unknown queue. */
     public static void minOffset(Exchange exchange, RemotingFrame request) {
-        respond(exchange, "offset", offset(request, exchange.session()::firstOffset));
+        exchange.succeed("offset", offset(request, exchange.session()::firstOffset));
     }
 
     /** Returns the offset that the queue's next message will get. */
     public static void maxOffset(Exchange exchange, RemotingFrame request) {
-        respond(exchange, "offset", offset(request, exchange.session()::endOffset));
+        exchange.succeed("offset", offset(request, exchange.session()::endOffset));
     }
 
     private static long offset(RemotingFrame request, ToLongBiFunction<String, Integer> ofQueue) {
@@ -89,8 +88,8 @@ public final class OffsetRequests {
                                 request.getInt("queueId"),
                                 isUpper && timeMs < Long.MAX_VALUE ? timeMs + 1 : timeMs,
                                 callback),
-                offset -> respond(exchange, "offset", isUpper ? Math.max(begin, offset - 1) : offset),
-                () -> respond(exchange, "offset", 0));
+                offset -> exchange.succeed("offset", isUpper ? Math.max(begin, offset - 1) : offset),
+                () -> exchange.succeed("offset", 0));
     }
 
     /** Returns the store time of a queue's first message. */
@@ -99,14 +98,14 @@ public final class OffsetRequests {
                 exchange,
                 callback -> exchange.session()
                         .firstStoreTime(request.getRequired("topic"), request.getInt("queueId"), callback),
-                storedMs -> respond(exchange, "timestamp", storedMs),
-                () -> respond(exchange, "timestamp", ShardSession.NONE));
+                storedMs -> exchange.succeed("timestamp", storedMs),
+                () -> exchange.succeed("timestamp", ShardSession.NONE));
     }
 
     private static void read(
             Exchange exchange, Consumer<Callback<Long>> query, Consumer<Long> next, Runnable unknownQueue) {
         try {
-            query.accept(new ExchangeCallback<>(exchange, next));
+            query.accept(exchange.then(next));
         } catch (RejectedException rejection) {
             throwIfForbidden(rejection);
             unknownQueue.run();
@@ -117,10 +116,5 @@ public final class OffsetRequests {
         if (rejection.errorCode().kind() == ErrorCode.Kind.FORBIDDEN) {
             throw rejection;
         }
-    }
-
-    private static void respond(Exchange exchange, String field, long value) {
-        exchange.begin(ResponseCode.SUCCESS, null).field(field, value);
-        exchange.end();
     }
 }

@@ -2,7 +2,6 @@ package io.ternmq.remoting.client;
 
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.remoting.lease.LaneFields;
@@ -20,24 +19,16 @@ public final class UnregisterHandler implements RemotingHandler {
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String laneProblem = LaneFields.validate(request);
-        if (laneProblem != null) {
-            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
-            return;
-        }
+        String lane = LaneFields.lane(request);
         String producerGroup = request.get("producerGroup");
         if (producerGroup != null) {
             members.leaveProducers(exchange.connection().member(), producerGroup);
         }
         String consumerGroup = request.get("consumerGroup");
-        String lane = LaneFields.lane(request);
+
         if (consumerGroup != null && !lane.isEmpty()) {
-            exchange.session()
-                    .leaveLane(
-                            consumerGroup,
-                            request.getRequired("topic"),
-                            lane,
-                            exchange.connection().remoteAddress());
+            String member = exchange.connection().remoteAddress();
+            exchange.session().leaveLane(consumerGroup, request.getRequired("topic"), lane, member);
         } else if (consumerGroup != null) {
             exchange.session().leave(consumerGroup);
         }

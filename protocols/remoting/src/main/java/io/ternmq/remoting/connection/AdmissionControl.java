@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Enforces the limits on resources held by all connections together. Thread-safe. */
 public final class AdmissionControl {
-    /**
-     * One client may use a quarter of the response memory, so a client that does not read cannot starve the others.
-     */
+    /** One client may use a quarter of the response memory, so a client that does not read cannot starve the others. */
     private static final int SHARES = 4;
 
     /** The heap estimate of an idle connection without TLS. */
@@ -99,7 +97,6 @@ public final class AdmissionControl {
         return connections.get();
     }
 
-    /** Returns the total size of the in-flight requests. */
     public long bytesInFlight() {
         return bytesInFlight.get();
     }

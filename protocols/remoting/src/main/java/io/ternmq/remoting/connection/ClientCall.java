@@ -17,7 +17,6 @@ public final class ClientCall {
      * Creates a request.
      *
      * @param code one of {@link io.ternmq.protocol.remoting.RequestCode}
-     * @param fields the header fields
      * @param body may be empty; must not be modified afterwards
      */
     public ClientCall(int code, Map<String, String> fields, byte[] body) {

@@ -8,8 +8,11 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.JsonBody;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +115,6 @@ public final class Exchange {
         connection.requestCompleted(this, heldBytes);
     }
 
-    /** Responds with only a code and a remark. */
     public void respond(int responseCode, @Nullable String remark) {
         begin(responseCode, remark);
         end();
@@ -125,6 +127,30 @@ public final class Exchange {
 
     public void succeed() {
         respond(ResponseCode.SUCCESS, null);
+    }
+
+    public void succeed(String field, Object value) {
+        begin(ResponseCode.SUCCESS, null).field(field, value.toString());
+        end();
+    }
+
+    /** Returns a callback that passes its result to {@code done}, which responds, and that responds to any failure. */
+    public <T> Callback<T> then(Consumer<T> done) {
+        return then(done, this::reject);
+    }
+
+    public <T> Callback<T> then(Consumer<T> done, Consumer<RejectedException> rejected) {
+        return Callback.of(done, failure -> {
+            if (failure.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {
+                fail();
+            } else {
+                rejected.accept(failure);
+            }
+        });
+    }
+
+    public <T> Callback<T> thenSucceed() {
+        return then(result -> succeed());
     }
 
     public void succeed(JsonBody body) {

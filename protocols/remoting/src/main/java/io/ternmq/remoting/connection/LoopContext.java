@@ -31,12 +31,6 @@ public final class LoopContext {
     private boolean isSweepScheduled;
     private boolean isClosing;
 
-    /**
-     * Creates the context.
-     *
-     * @param admissionControl the limits shared by all loops
-     * @param dispatcher the dispatcher with this loop's handlers
-     */
     public LoopContext(EventLoop loop, AdmissionControl admissionControl, Dispatcher dispatcher, ShardMessaging shard) {
         this.loop = loop;
         this.admissionControl = admissionControl;

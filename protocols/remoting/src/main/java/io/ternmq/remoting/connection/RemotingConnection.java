@@ -93,11 +93,6 @@ public final class RemotingConnection implements Caller {
     private long idleMs;
     private long stalledMs;
 
-    /**
-     * Creates the connection.
-     *
-     * @param receiver processes the client's frames
-     */
     RemotingConnection(
             Channel channel,
             LoopContext loop,
@@ -119,7 +114,6 @@ public final class RemotingConnection implements Caller {
         return session;
     }
 
-    /** Returns the client's address. */
     public HostAddress peer() {
         return peer;
     }
@@ -168,7 +162,6 @@ public final class RemotingConnection implements Caller {
         return !disconnected && channel.isActive();
     }
 
-    /** Allocates a buffer to be written to this connection. */
     public ByteBuf allocate(int bytes) {
         return channel.alloc().directBuffer(bytes);
     }
@@ -230,9 +223,7 @@ public final class RemotingConnection implements Caller {
         }
     }
 
-    /**
-     * Throttles a client that sends too fast by pausing reads, for at most {@link RemotingLimits#sendPauseMsMax}.
-     */
+    /** Throttles a client that sends too fast by pausing reads, for at most {@link RemotingLimits#sendPauseMsMax}. */
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
         throttles.setSendRate(loop.admission().limits().sends(), nowMs);

@@ -32,12 +32,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     private @Nullable RemotingConnection connection;
     private long unparsedBytes;
 
-    /**
-     * Creates the handler.
-     *
-     * @param loop the channel's event loop
-     * @param decoder the decoder that precedes this handler in the pipeline
-     */
+    /** @param decoder the decoder that precedes this handler in the pipeline */
     public RemotingConnectionHandler(LoopContext loop, RemotingFrameDecoder decoder, RateLimitedLog warnings) {
         this.loop = loop;
         this.decoder = decoder;

@@ -28,7 +28,6 @@ public final class RecordBuffer implements RecordSink {
     /**
      * Allocates the buffer.
      *
-     * @param connection the connection that will send the records
      * @param bytesExpected the estimated total size of the records
      */
     public RecordBuffer(RemotingConnection connection, int bytesExpected) {

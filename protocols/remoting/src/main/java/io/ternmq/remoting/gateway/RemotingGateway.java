@@ -84,7 +84,6 @@ public final class RemotingGateway implements AutoCloseable {
         }));
     }
 
-    /** Releases the ports and closes all connections. */
     @Override
     public void close() {
         listeners.close().awaitUninterruptibly();

@@ -6,8 +6,8 @@ import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.request.Callback;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 
 /**
@@ -33,22 +33,10 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        long invisibleMs = request.getLong("invisibleTime");
-        String problem = LeaseLimits.validate(invisibleMs, INVISIBLE_MS_MIN, LeaseLimits.RETRY_DELAY_MS_MAX);
-        if (problem != null) {
-            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
-            return;
-        }
-        RequestedLease requested = RequestedLease.read(request, routes, exchange);
-        if (requested != null) {
-            Settlement settlement = settlement(request, invisibleMs);
-            exchange.session()
-                    .settle(
-                            requested.lease(),
-                            settlement,
-                            new ExchangeCallback<>(
-                                    exchange, changed -> respond(exchange, requested, invisibleMs, changed)));
-        }
+        long invisibleMs = LeaseLimits.invisibleMs(request, INVISIBLE_MS_MIN, LeaseLimits.RETRY_DELAY_MS_MAX);
+        RequestedLease requested = RequestedLease.read(request, routes);
+        Callback<ChangedLease> callback = exchange.then(changed -> respond(exchange, requested, invisibleMs, changed));
+        exchange.session().settle(requested.lease(), settlement(request, invisibleMs), callback);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.ternmq.remoting.lease;
 
-import org.jspecify.annotations.Nullable;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 
 /**
  * The limits beyond which POP requests are rejected. Limits that merely cap a requested value are in the broker's
@@ -11,17 +13,19 @@ final class LeaseLimits {
     /** Minimum invisible time, which gives the client time to acknowledge. */
     static final long INVISIBLE_MS_MIN = 1_000;
 
-    /** Maximum delay of a redelivery. */
     static final long RETRY_DELAY_MS_MAX = 365L * 24 * 3_600_000;
-    /** Maximum messages per batch acknowledgement. */
     static final int ACKNOWLEDGED_COUNT_MAX = 8_192;
 
     private LeaseLimits() {}
 
-    /** Returns an error message if the invisible time is out of range, or else null. */
-    static @Nullable String validate(long invisibleMs, long minMs, long maxMs) {
-        return invisibleMs >= minMs && invisibleMs <= maxMs
-                ? null
-                : "invisibleTime: " + invisibleMs + " (expected: " + minMs + ".." + maxMs + " milliseconds)";
+    /** Returns the request's invisible time, and rejects one that is out of range. */
+    static long invisibleMs(RemotingFrame request, long minMs, long maxMs) {
+        long ms = request.getLong("invisibleTime");
+        if (ms < minMs || ms > maxMs) {
+            throw new RejectedException(
+                    ErrorCode.BAD_MESSAGE,
+                    "invisibleTime: " + ms + " (expected: " + minMs + ".." + maxMs + " milliseconds)");
+        }
+        return ms;
     }
 }

@@ -7,7 +7,6 @@ import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Notifies a client when messages are available, without delivering them. */
@@ -15,11 +14,7 @@ public final class NotificationHandler implements RemotingHandler {
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String problem = LaneFields.validate(request);
-        if (problem != null) {
-            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
-            return;
-        }
+
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
         TopicSubscription all =
@@ -29,17 +24,14 @@ public final class NotificationHandler implements RemotingHandler {
                 .ordered(request.getBoolean("order", false))
                 .waitMs(request.getLong("pollTime", 0))
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
-        exchange.session().awaitAvailable(poll, new ExchangeCallback<>(exchange, end -> respond(exchange, end)));
+        exchange.session().awaitAvailable(poll, exchange.then(end -> respond(exchange, end)));
     }
 
     /** Returns the number of a group's pending long polls on all queues of a topic. */
     public void countWaiting(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
-        exchange.session().countWaiting(group, topic, new ExchangeCallback<>(exchange, count -> {
-            exchange.begin(ResponseCode.SUCCESS, null).field("pollingNum", count);
-            exchange.end();
-        }));
+        exchange.session().countWaiting(group, topic, exchange.then(count -> exchange.succeed("pollingNum", count)));
     }
 
     private static void respond(Exchange exchange, ReceiveOutcome.Kind end) {

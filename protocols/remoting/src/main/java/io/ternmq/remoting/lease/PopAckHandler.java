@@ -9,7 +9,6 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.BatchAcknowledgeBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +31,9 @@ public final class PopAckHandler implements RemotingHandler {
             acknowledge(exchange, BatchAcknowledgeBody.parse(request.body()));
             return;
         }
-        RequestedLease requested = RequestedLease.read(request, routes, exchange);
-        if (requested != null) {
-            exchange.session()
-                    .settle(
-                            requested.lease(),
-                            Settlement.ACKNOWLEDGED,
-                            new ExchangeCallback<>(exchange, done -> respond(exchange, done.status())));
-        }
+        LeaseHandle lease = RequestedLease.read(request, routes).lease();
+        exchange.session()
+                .settle(lease, Settlement.ACKNOWLEDGED, exchange.then(done -> respond(exchange, done.status())));
     }
 
     private void acknowledge(Exchange exchange, List<BatchAcknowledgeBody.Row> rows) {
@@ -60,10 +54,7 @@ public final class PopAckHandler implements RemotingHandler {
             handles.add(leases(row));
         }
         exchange.session()
-                .settle(
-                        handles,
-                        Settlement.ACKNOWLEDGED,
-                        new ExchangeCallback<>(exchange, all -> respondWithWorst(exchange, all)));
+                .settle(handles, Settlement.ACKNOWLEDGED, exchange.then(all -> respondWithWorst(exchange, all)));
     }
 
     private static void respondWithWorst(Exchange exchange, List<Settlement.Result> all) {

@@ -28,15 +28,8 @@ public final class PopHandler implements RemotingHandler {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
         int count = request.getInt("maxMsgNums");
-        long invisibleMs = request.getLong("invisibleTime");
-        String problem = LaneFields.validate(request);
-        if (problem == null) {
-            problem = LeaseLimits.validate(invisibleMs, LeaseLimits.INVISIBLE_MS_MIN, Receive.LEASE_MS_MAX);
-        }
-        if (problem != null) {
-            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
-            return;
-        }
+        String lane = LaneFields.lane(request);
+        long invisibleMs = LeaseLimits.invisibleMs(request, LeaseLimits.INVISIBLE_MS_MIN, Receive.LEASE_MS_MAX);
         TopicSubscription subscription = subscriptions.get(
                 topic,
                 Objects.requireNonNullElse(request.get("expType"), ""),
@@ -55,7 +48,7 @@ public final class PopHandler implements RemotingHandler {
                 .waitMs(request.getLong("pollTime", 0))
                 .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
                 .ordered(request.getBoolean("order", false))
-                .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
+                .lane(lane, exchange.connection().remoteAddress());
         // An extension for our own client, which needs no list of offsets and may ask for more.
         boolean isBulk = request.getBoolean("bulk", false);
         // Behind an external address, the gateway rewrites each record, so it needs them in full.

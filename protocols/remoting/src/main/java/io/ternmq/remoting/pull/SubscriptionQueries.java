@@ -5,7 +5,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.BodyFormatException;
-import io.ternmq.remoting.body.RunningConsumerBody;
+import io.ternmq.remoting.body.ConsumerReportBody;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.RemotingConnection;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class SubscriptionQueries {
     private void onResponse(Query query, @Nullable RemotingFrame response) {
         try {
             if (response != null && response.code() == ResponseCode.SUCCESS) {
-                members.renewSubscriptions(query.group(), RunningConsumerBody.subscriptionsOf(response.body()));
+                members.renewSubscriptions(query.group(), ConsumerReportBody.subscriptionsOf(response.body()));
             }
         } catch (BodyFormatException e) {
             LOG.debug(

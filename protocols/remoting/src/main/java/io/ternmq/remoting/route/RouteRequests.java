@@ -175,7 +175,6 @@ public final class RouteRequests {
                 .with("enableActingMaster", false);
     }
 
-    /** Lists the brokers of the cluster: one for each shard. */
     public void cluster(Exchange exchange, RemotingFrame request) {
 
         Map<String, JsonBody> brokers = new TreeMap<>();

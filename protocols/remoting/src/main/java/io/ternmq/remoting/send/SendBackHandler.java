@@ -3,7 +3,6 @@ package io.ternmq.remoting.send;
 import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Handles messages that a consumer sends back for retry. */
@@ -26,6 +25,6 @@ public final class SendBackHandler implements RemotingHandler {
                 retryMax,
                 failure == null ? "" : failure,
                 request.getInt("retries", 0));
-        exchange.session().sendBack(message, new ExchangeCallback<>(exchange, bytes -> exchange.succeed()));
+        exchange.session().sendBack(message, exchange.thenSucceed());
     }
 }

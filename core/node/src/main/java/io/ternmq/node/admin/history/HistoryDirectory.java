@@ -30,9 +30,6 @@ final class HistoryDirectory {
      * Resolution and retention.
      *
      * @param stepMs the interval between rows
-     * @param rowsPerFile the maximum number of rows per file
-     * @param retentionMs the retention time
-     * @param seriesMax the maximum number of series per file
      */
     record Span(long stepMs, int rowsPerFile, long retentionMs, int seriesMax) {
         /** Returns the maximum number of files, regardless of restarts. */

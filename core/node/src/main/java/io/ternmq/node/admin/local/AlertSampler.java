@@ -28,28 +28,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the metrics that rules evaluate. Admin threads only. */
-final class AlertSampler {
+record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     private static final int PERCENT = 100;
 
-    private final String shard;
-    private final Broker broker;
-    private final Path dataDirectory;
-
-    /**
-     * @param shard the broker name
-     * @param dataDirectory the data directory, whose disk is monitored
-     */
-    AlertSampler(String shard, Broker broker, Path dataDirectory) {
-        this.shard = shard;
-        this.broker = broker;
-        this.dataDirectory = dataDirectory;
-    }
-
-    /**
-     * Takes a sample.
-     *
-     * @param metrics the metrics that rules use; others may be omitted
-     */
+    /** @param metrics the metrics that rules use; others may be omitted */
     Reading read(AdminService adminService, Set<AlertMetric> metrics) {
         boolean wantsLags = metrics.contains(AlertMetric.LAG_MESSAGES)
                 || metrics.contains(AlertMetric.LAG_SECONDS)

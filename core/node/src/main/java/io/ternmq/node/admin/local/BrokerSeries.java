@@ -24,16 +24,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Converts broker state to series with RocketMQ's names and labels. Admin threads only. */
-final class BrokerSeries {
+record BrokerSeries(Broker broker) {
     private static final String REST = QueueSeries.REST;
 
     private static final long[] NONE = {0, 0};
-
-    private final Broker broker;
-
-    BrokerSeries(Broker broker) {
-        this.broker = broker;
-    }
 
     List<MetricsSnapshot.Family> read(AdminService adminService) {
         MetricFamilies metrics = new MetricFamilies();

@@ -26,20 +26,13 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.schedule.ScheduleService;
 
-/** The operations of one local shard for one principal, whose role was checked already. Admin threads only. */
-public final class LocalAdmin implements AdminAreas {
-    private final LocalShard shard;
-    private final AdminService service;
-    private final AdminSettings settings;
-    private final String process;
-
-    /** @param process distinguishes this node's process in metrics */
-    public LocalAdmin(LocalShard shard, AdminService service, AdminSettings settings, String process) {
-        this.shard = shard;
-        this.service = service;
-        this.settings = settings;
-        this.process = process;
-    }
+/**
+ * The operations of one local shard for one principal, whose role was checked already. Admin threads only.
+ *
+ * @param process distinguishes this node's process in metrics
+ */
+public record LocalAdmin(LocalShard shard, AdminService service, AdminSettings config, String process)
+        implements AdminAreas {
 
     @Override
     public TopicAdmin topics() {
@@ -129,7 +122,7 @@ public final class LocalAdmin implements AdminAreas {
 
     @Override
     public MonitorAdmin monitor() {
-        return new ShardMonitor(shard, service, settings, process);
+        return new ShardMonitor(shard, service, config, process);
     }
 
     @Override

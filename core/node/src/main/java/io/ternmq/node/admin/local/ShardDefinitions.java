@@ -8,14 +8,7 @@ import io.ternmq.schedule.ScheduleService;
 import java.util.List;
 
 /** Exports and imports the topics, groups and schedules of the metadata shard. Admin threads only. */
-final class ShardDefinitions implements DefinitionAdmin {
-    private final Definitions definitions;
-    private final ScheduleService schedules;
-
-    ShardDefinitions(Definitions definitions, ScheduleService schedules) {
-        this.definitions = definitions;
-        this.schedules = schedules;
-    }
+record ShardDefinitions(Definitions definitions, ScheduleService schedules) implements DefinitionAdmin {
 
     @Override
     public Document export() {

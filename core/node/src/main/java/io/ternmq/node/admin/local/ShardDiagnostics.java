@@ -45,7 +45,6 @@ public final class ShardDiagnostics {
         return service.consumption().of(group, topics);
     }
 
-    /** Returns the topics in which the group has committed offsets. */
     public Set<String> committedTopics(String group) {
         return service.consumption().topics(group);
     }

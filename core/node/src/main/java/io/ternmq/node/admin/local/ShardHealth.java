@@ -16,30 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the health of a shard. Admin threads only. */
-final class ShardHealth {
+record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean isRemotelyReachable) {
     private static final long MIB = 1024 * 1024;
 
     /** A node without a heartbeat for longer than this is considered down rather than busy. */
     private static final long NODE_UNREACHABLE_MS = 10_000;
 
     private static final long NODE_LAG_BATCHES = 1_000;
-
-    private final Broker broker;
-    private final Path dataDirectory;
-    private final long reserveBytes;
-    private final boolean isRemotelyReachable;
-
-    /**
-     * @param dataDirectory the data directory
-     * @param reserveBytes sends are rejected when the data disk has less free space than this
-     * @param isRemotelyReachable whether other machines can connect
-     */
-    ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean isRemotelyReachable) {
-        this.broker = broker;
-        this.dataDirectory = dataDirectory;
-        this.reserveBytes = reserveBytes;
-        this.isRemotelyReachable = isRemotelyReachable;
-    }
 
     /** Returns a warning if remote clients have unauthenticated full access, otherwise null. */
     @Nullable

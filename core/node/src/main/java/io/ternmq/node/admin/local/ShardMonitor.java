@@ -7,6 +7,7 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
+import io.ternmq.admin.common.Issues;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
@@ -17,6 +18,7 @@ import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.shard.ShardStats;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -46,7 +48,14 @@ final class ShardMonitor implements MonitorAdmin {
 
     @Override
     public List<Attention> attention() {
-        return new AttentionList(health).list(service);
+        List<Attention> ofServer = new ArrayList<>();
+        health.health().reasons().forEach(reason -> ofServer.add(Attention.ofServer(Severity.BAD, reason)));
+        String openAccessWarning = health.openAccessWarning();
+        if (openAccessWarning != null) {
+            ofServer.add(Attention.ofServer(Severity.WARN, openAccessWarning));
+        }
+        var lags = AlertSampler.byGroup(service, service.backlog().recent().lags());
+        return Issues.list(ofServer, lags, service.deadLetters(), service.transactions());
     }
 
     @Override

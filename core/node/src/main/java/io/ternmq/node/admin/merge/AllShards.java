@@ -27,18 +27,10 @@ import java.util.function.LongSupplier;
 /**
  * Presents several shards as a single server. Operations on cluster-wide state, such as users, go to the metadata
  * shard.
+ *
+ * @param portsApart the distance between the ports of consecutive shards
  */
-public final class AllShards implements AdminAreas {
-    private final ShardCalls calls;
-    private final LongSupplier clockMs;
-    private final int portsApart;
-
-    /** @param portsApart the distance between the ports of consecutive shards */
-    public AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) {
-        this.calls = calls;
-        this.clockMs = clockMs;
-        this.portsApart = portsApart;
-    }
+public record AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) implements AdminAreas {
 
     @Override
     public TopicAdmin topics() {

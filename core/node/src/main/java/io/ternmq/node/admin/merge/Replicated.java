@@ -16,8 +16,6 @@ import java.util.function.ToDoubleFunction;
 /**
  * Lists and updates topics or groups across shards. The metadata shard defines each topic or group, and every shard
  * holds a part of it under the same name.
- *
- * @param <V> the view of one topic or group
  */
 record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<V> merge) {
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(30);
