@@ -231,6 +231,15 @@ final class MqttFixture implements AutoCloseable {
         }
     }
 
+    /** Ends the leadership and begins another, with the same server. */
+    void leadAgain() {
+        LocalShard former = Objects.requireNonNull(led);
+        Objects.requireNonNull(server).resign();
+        former.close();
+        led = lead(former.node(), 0);
+        server.serve(led);
+    }
+
     void startServing() {
         server = serve(FreePorts.take());
     }

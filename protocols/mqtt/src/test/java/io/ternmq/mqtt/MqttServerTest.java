@@ -73,6 +73,21 @@ class MqttServerTest {
     }
 
     @Test
+    void theNextLeadershipOfTheSameServerHasNoneOfTheConnectionsAndAllOfTheState() throws Exception {
+        try (var before = TestClient.connect(server.uri(), "before")) {
+            before.retain("lamp", "on");
+
+            server.leadAgain();
+
+            await().atMost(PATIENCE).until(() -> !before.client.isConnected());
+        }
+        try (var after = TestClient.connect(server.uri(), "after")) {
+            after.client.subscribe("lamp", 1);
+            assertThat(after.awaitReceived(1)).containsExactly("lamp=on");
+        }
+    }
+
+    @Test
     void whatIsOfMqttFiveComesWithTheMessage() throws Exception {
         try (var from = TestClient.connect(server.uri(), "from");
                 var to = TestClient.connect(server.uri(), "to")) {

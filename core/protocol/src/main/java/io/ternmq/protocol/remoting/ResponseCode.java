@@ -32,5 +32,8 @@ public final class ResponseCode {
     public static final int FLOW_CONTROL = 215;
     public static final int ILLEGAL_OPERATION = 604;
 
+    /** The request was not executed; the client repeats it on a new connection. */
+    public static final int GO_AWAY = 1500;
+
     private ResponseCode() {}
 }
