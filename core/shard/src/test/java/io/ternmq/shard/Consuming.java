@@ -7,6 +7,7 @@ import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.QueueRef;
+import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
@@ -123,7 +124,8 @@ final class Consuming {
     }
 
     void tryAgain(Held held, long delayMs, int retryMax) {
-        fixture.<ChangedLease>ask(outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
+        fixture.<ChangedLease>ask(outcome ->
+                fixture.shard().leases().nack(handle(held), new Settlement.Retried(delayMs, retryMax), outcome));
     }
 
     /** Builds an acknowledgement without running the shard. */

@@ -5,6 +5,7 @@ import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -135,7 +136,8 @@ final class LeaseSimulation {
         long forMs = 1L + random.nextInt(20_000);
         if (random.nextBoolean()) {
             long delayMs = forMs * 5; // long enough to move some to the retry topic
-            shard.<ChangedLease>tell(outcome -> shard.shard().leases().nack(group.handle(held), delayMs, 0, outcome));
+            shard.<ChangedLease>tell(outcome ->
+                    shard.shard().leases().nack(group.handle(held), new Settlement.Retried(delayMs, 0), outcome));
             book.released(body);
             return;
         }

@@ -84,8 +84,8 @@ final class ServerGroupMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return popClient.retry(lease, delay, attemptsMax);
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
+        return popClient.retry(lease, delay, attemptsMax, reason);
     }
 
     @Override

@@ -159,8 +159,14 @@ final class EmbeddedMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return finish(lease, new Settlement.Retried(Math.max(1, delay.toMillis()), Math.max(0, attemptsMax - 1)));
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
+        return finish(
+                lease,
+                new Settlement.Retried(
+                        Math.max(1, delay.toMillis()),
+                        Math.max(0, attemptsMax - 1),
+                        lease.message().attempt(),
+                        reason));
     }
 
     @Override

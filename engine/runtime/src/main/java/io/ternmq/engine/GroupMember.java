@@ -75,8 +75,9 @@ public interface GroupMember extends AutoCloseable {
      * Schedules a redelivery, unless the message has no attempts left.
      *
      * @param attemptsMax the total number of attempts, used if it exceeds the group's limit; 0 for the group's limit
+     * @param reason one line, recorded if the message has no attempts left; empty if unknown
      */
-    CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax);
+    CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason);
 
     /**
      * Releases a message whose handler never started. Where the server supports it, this does not count as an attempt.

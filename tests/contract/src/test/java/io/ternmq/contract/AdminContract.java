@@ -167,6 +167,23 @@ abstract class AdminContract extends TopicContract {
     }
 
     @Test
+    void aMessageThatExhaustsItsGroupsAttemptsIsDeadLetteredAtOnceWithItsException() {
+        var unused = mq.admin().configureGroup(group, settings -> settings.attempts(2));
+        mq.consumer(group)
+                .on(topic, message -> {
+                    throw new IllegalStateException("attempt " + message.attempt());
+                })
+                .retry(new Retry(List.of(Duration.ofMillis(10), Duration.ofSeconds(29)), 0, List.of()))
+                .start();
+        String id = mq.send(Message.to(topic).body("poison")).id();
+
+        DeadLetterQueue dead = mq.admin().deadLetters(group);
+        await().until(() -> dead.unresolved() == 1);
+
+        assertThat(dead.find(id).orElseThrow().failure().orElseThrow()).endsWith("IllegalStateException: attempt 2");
+    }
+
+    @Test
     void deadLettersAreEditedRetriedRedrivenAndPurged() {
         List<ReceivedMessage> own = new CopyOnWriteArrayList<>();
         List<String> others = new CopyOnWriteArrayList<>();

@@ -7,6 +7,7 @@ import io.ternmq.admin.MessageTrace.Report;
 import io.ternmq.admin.MessageTrace.Standing;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
@@ -133,7 +134,8 @@ final class Traces {
     private static Failure failure(MessageView copy, boolean isLast) {
         String failedMs = copy.properties().get(PropertyNames.FAILURE_MS);
         return new Failure(
-                failedMs == null ? copy.stored() : Instant.ofEpochMilli(Long.parseLong(failedMs)),
+                Instant.ofEpochMilli(
+                        MessageProperties.number(failedMs, copy.stored().toEpochMilli())),
                 isLast
                         ? copy.attempts() + 1
                         : Math.max(1, copy.attempts()), // a dead letter's count excludes the first attempt

@@ -52,7 +52,7 @@ public final class SettlementService {
             return leases.change(lease, extended.invisibleMs(), changed(client, callback));
         }
         if (settlement instanceof Settlement.Retried retried) {
-            return leases.nack(lease, retried.delayMs(), retried.retryMax(), changed(client, callback));
+            return leases.nack(lease, retried, changed(client, callback));
         }
         Outcome<LeaseStatus> ended = new LoopCallback<>(
                 client, callback.after((LeaseStatus each) -> callback.onSuccess(new ChangedLease(each, 0))));

@@ -83,4 +83,13 @@ public final class MessageProperties {
             throw new MalformedMessageException(what, "'" + text + "'", "not empty, without separators");
         }
     }
+
+    /** Parses a numeric property. Clients can set any property, so a missing or malformed value gives the default. */
+    public static long number(@Nullable String value, long otherwise) {
+        try {
+            return value == null ? otherwise : Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            return otherwise;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.receive;
 
 import io.ternmq.protocol.request.RejectedException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer's disposition of a leased message. */
@@ -30,8 +31,19 @@ public sealed interface Settlement {
      *
      * @param delayMs at least 1
      * @param retryMax a retry limit that applies only if it is higher than the group's limit
+     * @param attempt the number of the failed attempt, from 1. If it was the last one, the message is dead-lettered
+     *     at once instead of after the delay. 0 if the consumer does not report it
+     * @param failure the reason to record if the message is dead-lettered; may be empty
      */
-    record Retried(long delayMs, int retryMax) implements Settlement {}
+    record Retried(long delayMs, int retryMax, int attempt, String failure) implements Settlement {
+        public Retried {
+            failure = Objects.requireNonNullElse(failure, ""); // absent in the requests of older nodes
+        }
+
+        public Retried(long delayMs, int retryMax) {
+            this(delayMs, retryMax, 0, "");
+        }
+    }
 
     /** Releases an unprocessed message for redelivery without counting an attempt. */
     record Released(long delayMs) implements Settlement {}

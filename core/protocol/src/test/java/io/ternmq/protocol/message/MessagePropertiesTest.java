@@ -15,6 +15,14 @@ import org.junit.jupiter.api.Test;
 
 class MessagePropertiesTest {
     @Test
+    void aMissingOrMalformedNumberGivesTheDefault() {
+        assertThat(MessageProperties.number("-12", 7)).isEqualTo(-12);
+        assertThat(MessageProperties.number(null, 7)).isEqualTo(7);
+        assertThat(MessageProperties.number("soon", 7)).isEqualTo(7);
+        assertThat(MessageProperties.number("9".repeat(20), 7)).isEqualTo(7);
+    }
+
+    @Test
     void writesWhatTheOfficialCodecWrites() {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("KEYS", "a b");

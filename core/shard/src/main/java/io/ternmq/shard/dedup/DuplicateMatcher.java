@@ -1,5 +1,6 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
@@ -53,11 +54,11 @@ final class DuplicateMatcher implements RecordSink {
         }
         original = new DeduplicationEntry(
                 id,
-                queueId == null ? stored.queueId() : Integer.parseInt(queueId),
+                (int) MessageProperties.number(queueId, stored.queueId()),
                 offset,
                 stored.position(),
                 stored.storeTimestamp(),
-                dueMs == null ? 0 : Long.parseLong(dueMs));
+                MessageProperties.number(dueMs, 0));
         return true;
     }
 

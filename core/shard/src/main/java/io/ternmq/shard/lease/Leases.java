@@ -6,6 +6,7 @@ import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.QueueRef;
+import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaims;
@@ -19,6 +20,7 @@ import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.QueuesTrimmed;
+import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
@@ -107,14 +109,19 @@ public final class Leases {
 
     /**
      * Nacks a message for retry after a delay. With a long delay, the message moves to disk and returns through the
-     * group's retry topic, and the handle becomes invalid.
+     * group's retry topic, and the handle becomes invalid. After its last attempt, the message is dead-lettered.
      *
-     * @param delayMs from now; at least 1
-     * @param retryMax the retry limit, if higher than the group's
      * @param outcome as for {@link #change}
      */
-    public Command nack(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
-        return StateCommand.write(outcome, d -> nack(handle, delayMs, retryMax, d));
+    public Command nack(LeaseHandle handle, Settlement.Retried retried, Outcome<ChangedLease> outcome) {
+        return StateCommand.write(outcome, d -> {
+            if (retried.attempt()
+                    <= Math.max(retried.retryMax(), retryMax(handle.queue().group()))) {
+                return nack(handle, retried.delayMs(), retried.retryMax(), d);
+            }
+            String failure = SendBackCopier.Options.oneLine(retried.failure());
+            return renew(handle, retried.delayMs(), d, (queue, lease) -> queue.deadLetter(lease, failure));
+        });
     }
 
     /**

@@ -37,9 +37,13 @@ public final class SendBackCopier {
         /** Longer reasons are truncated. */
         private static final int FAILURE_CHARS_MAX = 300;
 
-        /** Truncates the reason and replaces control characters, so that it fits into a property. */
         public Options {
-            failure = failure.codePoints()
+            failure = oneLine(failure);
+        }
+
+        /** Truncates a reason and replaces control characters, so that it fits into a property. */
+        public static String oneLine(String failure) {
+            return failure.codePoints()
                     .limit(FAILURE_CHARS_MAX)
                     .map(c -> Character.isISOControl(c) ? ' ' : c)
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

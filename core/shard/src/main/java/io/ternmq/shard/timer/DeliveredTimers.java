@@ -4,6 +4,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class DeliveredTimers {
                         record.wrap(buffer, index, length);
                         found[0] = record.topic().equals(key.topic())
                                 && key.uniqueKey().equals(record.property(PropertyNames.UNIQUE_KEY))
-                                && TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), -1)
+                                && MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), -1)
                                         == key.dueMs();
                         return true;
                     },

@@ -1,6 +1,7 @@
 package io.ternmq.shard.timer;
 
 import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.state.TimerSlots;
@@ -25,7 +26,7 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
         return new TimerKey(
                 Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
                 Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
-                TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), 0));
+                MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), 0));
     }
 
     TimerKey due(long newDueMs) {

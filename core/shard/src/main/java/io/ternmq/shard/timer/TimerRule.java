@@ -5,7 +5,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** Interprets RocketMQ's timer properties. */
 public final class TimerRule {
@@ -69,14 +68,5 @@ public final class TimerRule {
         properties.remove(PropertyNames.TIMER_DELAY_SECONDS);
         properties.remove(PropertyNames.TIMER_DELAY_MS);
         properties.remove(PropertyNames.TIMER_DELIVER_MS);
-    }
-
-    /** Parses a stored numeric property; returns {@code otherwise} if it is missing or invalid. */
-    static long parseStored(@Nullable String text, long otherwise) {
-        try {
-            return text == null ? otherwise : Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            return otherwise;
-        }
     }
 }

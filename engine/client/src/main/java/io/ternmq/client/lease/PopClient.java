@@ -215,23 +215,18 @@ public final class PopClient {
         return attemptsMax > 0 ? call.field("maxReconsumeTimes", attemptsMax - 1) : call;
     }
 
-    /**
-     * Schedules a redelivery.
-     *
-     * @param attemptsMax the total number of attempts, used if it exceeds the group's limit; 0 for the group's limit
-     */
+    /** See {@link io.ternmq.engine.GroupMember#retry}. */
     @SuppressWarnings("NullAway") // null is the only value of Void
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
         long delayMs = Math.max(INVISIBLE_MIN.toMillis(), delay.toMillis());
         return change(
                 lease,
                 "nack",
                 call -> call.field("invisibleTime", delayMs)
-                        .field(
-                                "maxReconsumeTimes",
-                                // the presence of this field also tells the server that this is a nack, not a lease
-                                // extension
-                                Math.max(0, attemptsMax - 1)),
+                        // The presence of this field also tells the server that this is a nack, not a lease extension.
+                        .field("maxReconsumeTimes", Math.max(0, attemptsMax - 1))
+                        .field("attempt", lease.message().attempt())
+                        .field("failure", reason),
                 response -> null);
     }
 

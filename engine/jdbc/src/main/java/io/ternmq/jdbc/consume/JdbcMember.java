@@ -94,9 +94,9 @@ final class JdbcMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
         return failed.isExhausted(lease.message(), group, attemptsMax)
-                ? deadLetter(lease, "")
+                ? deadLetter(lease, reason)
                 : leasesOf(lease).retry(lease, delay);
     }
 

@@ -48,7 +48,7 @@ final class EngineLease implements Lease {
         if (delay.isNegative()) {
             throw new IllegalArgumentException("delay: " + delay + " (expected: 0 or more)");
         }
-        Awaiting.get(member.retry(lease, delay, 0));
+        Awaiting.get(member.retry(lease, delay, 0, ""));
     }
 
     @Override

@@ -128,8 +128,8 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     /** @param attemptsMax the total number of attempts; 0 for the group's limit */
-    void retry(Duration delay, int attemptsMax) {
-        settle("nacked", lease -> batch.member().retry(lease, delay, attemptsMax));
+    void retry(Duration delay, int attemptsMax, String reason) {
+        settle("nacked", lease -> batch.member().retry(lease, delay, attemptsMax, reason));
     }
 
     void release() {

@@ -77,20 +77,22 @@ final class LeaseProcessor {
         int attempt = message.message().attempt();
         Duration delay = Failures.delay(plan.retry(), attempt, failure);
         StoredMessage failed = message.message();
+        String reason = FailureText.of(message.memberName(), failure);
         if (delay.equals(Failures.NEVER)) {
             LOG.warn("Dead-lettering message {} of group '{}'", failed, plan.group(), failure);
-            message.deadLetter(FailureText.of(message.memberName(), failure));
-        } else if (failure instanceof RetryLaterException) {
-            message.retry(delay, plan.retry().attempts()); // requested by the handler, so not logged
-        } else {
+            message.deadLetter(reason);
+            return;
+        }
+        if (!(failure instanceof RetryLaterException)) { // otherwise requested by the handler
             LOG.warn(
-                    "Handler of group '{}' failed for message {} (attempt {}), retrying in {}",
+                    "Handler of group '{}' failed for message {} (attempt {}), retrying in {}{}",
                     plan.group(),
                     failed,
                     attempt,
                     delay,
+                    plan.retry().attempts() == 0 ? " unless the group's attempts are used up" : "",
                     failure);
-            message.retry(delay, plan.retry().attempts());
         }
+        message.retry(delay, plan.retry().attempts(), reason);
     }
 }

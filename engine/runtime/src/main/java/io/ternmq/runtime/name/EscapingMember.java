@@ -70,8 +70,8 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     }
 
     @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return member.retry(stored(lease), delay, attemptsMax);
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
+        return member.retry(stored(lease), delay, attemptsMax, reason);
     }
 
     @Override

@@ -36,7 +36,7 @@ class StandInMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
         throw new AssertionError("nothing fails");
     }
 

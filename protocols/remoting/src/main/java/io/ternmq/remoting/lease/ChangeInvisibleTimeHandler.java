@@ -9,6 +9,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import java.util.Objects;
 
 /**
  * Changes a lease's deadline, either to extend the processing time or to schedule a retry.
@@ -23,6 +24,8 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
 
     private static final String NOT_BEGUN = "notBegun";
     private static final String RETRY_MAX = "maxReconsumeTimes";
+    private static final String ATTEMPT = "attempt";
+    private static final String FAILURE = "failure";
     private static final String BROKER_NAME = "bname";
 
     private final TopicRoutes routes;
@@ -50,7 +53,11 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
         }
         int retryMax = request.getInt(RETRY_MAX, -1);
         return retryMax >= 0 || request.get(BROKER_NAME) != null
-                ? new Settlement.Retried(invisibleMs, Math.max(0, retryMax))
+                ? new Settlement.Retried(
+                        invisibleMs,
+                        Math.max(0, retryMax),
+                        request.getInt(ATTEMPT, 0),
+                        Objects.requireNonNullElse(request.get(FAILURE), ""))
                 : new Settlement.Extended(invisibleMs);
     }
 
