@@ -113,7 +113,7 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
     }
 
     /** Finds this node in the list, by port and then by address. */
-    private static NodeAddress findSelf(ServerConfig serverConfig, List<NodeAddress> nodes, int port) {
+    static NodeAddress findSelf(ServerConfig serverConfig, List<NodeAddress> nodes, int port) {
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         List<NodeAddress> local = nodes.stream()
                 .filter(node -> node.port() == port)
@@ -121,6 +121,12 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
                         advertise.isEmpty() ? isLocal(node.host()) : node.host().equals(advertise))
                 .distinct()
                 .toList();
+        if (local.size() > 1) { // several nodes on this machine
+            InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
+            local = local.stream()
+                    .filter(node -> resolve(node.host()).equals(listen))
+                    .toList();
+        }
         if (local.size() != 1) {
             String what = advertise.isEmpty() ? "an address of this machine" : advertise;
             throw new SettingException(ServerSetting.CLUSTER_NODES.key() + ": " + nodes + " (expected: " + what

@@ -3,12 +3,14 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,17 @@ class OwnNameTest {
         known("mq-0", ELSEWHERE);
         await(() -> known("mq-0", HERE), settings("cluster.nodes=mq-0:10911,mq-1:10911", "server.advertise=mq-0"));
         assertThat(seconds).isEqualTo(1);
+    }
+
+    @Test
+    void theListenAddressIdentifiesOneOfSeveralNodesOnAMachine() {
+        var nodes = List.of(NodeAddress.parse("127.0.0.1:10911"), NodeAddress.parse("127.0.0.2:10911"));
+        assertThat(NodeConfig.findSelf(settings("server.host=127.0.0.1"), nodes, 10911))
+                .isEqualTo(nodes.get(0));
+        assertThat(NodeConfig.findSelf(settings("server.host=127.0.0.2"), nodes, 10911))
+                .isEqualTo(nodes.get(1));
+        assertThatThrownBy(() -> NodeConfig.findSelf(settings("server.host=0.0.0.0"), nodes, 10911))
+                .hasMessageContaining("server.advertise");
     }
 
     @Test
