@@ -25,7 +25,7 @@ package io.ternmq.log;
  * need their positions before the batch is complete. The log id is random, the term is 0 without replication, and the
  * time never decreases.
  */
-final class EntryLayout {
+public final class EntryLayout {
     static final int MAGIC_VALUE = 0x5445524E; // "TERN"
     /** Format 1 has the same layout but a different key hash function. */
     static final int FORMAT_VALUE = 2;
@@ -35,9 +35,9 @@ final class EntryLayout {
     static final int MAGIC = 0;
     static final int FORMAT = 4;
     static final int FEATURE_LEVEL = 6;
-    static final int TOTAL_BYTES = 8;
-    static final int TABLE_OFFSET = 12;
-    static final int RECORD_COUNT = 16;
+    public static final int TOTAL_BYTES = 8;
+    public static final int TABLE_OFFSET = 12;
+    public static final int RECORD_COUNT = 16;
     static final int LOG_ID = 20;
     static final int POSITION = 28;
     static final int ENTRY_INDEX = 36;
@@ -45,7 +45,7 @@ final class EntryLayout {
     static final int TIME = 52;
     static final int PREVIOUS_CHECKSUM = 60;
     static final int CHECKSUM = 64;
-    static final int HEADER_BYTES = 68;
+    public static final int HEADER_BYTES = 68;
 
     static final int ROW_LENGTH = 0;
     static final int ROW_CHECKSUM = 4;

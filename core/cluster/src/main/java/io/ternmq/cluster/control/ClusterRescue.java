@@ -4,6 +4,7 @@ import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.RescuedNodes;
 import io.ternmq.cluster.replica.BatchParts;
+import io.ternmq.cluster.replica.CompactBatch;
 import io.ternmq.cluster.replica.EventQueue.Applied;
 import io.ternmq.cluster.storage.AppliedIndexFile;
 import io.ternmq.cluster.storage.RaftStorageFiles;
@@ -61,7 +62,7 @@ public final class ClusterRescue {
             Applied batch = parts.join(entry.getTerm(), entry.getIndex(), part);
             long endBefore = log.end().position();
             if (batch != null) {
-                ByteBuffer entries = ByteBuffer.wrap(batch.frame());
+                ByteBuffer entries = new CompactBatch().expand(batch.frame());
                 if (entries.getLong() == batch.term()) {
                     append(entries, log);
                 }

@@ -45,7 +45,10 @@ public enum PeerRpc {
     INSPECT("io.ternmq.Inspection", "Inspect"),
 
     /** Announces that the leader is about to transfer leadership. The request text is the leader's id. */
-    TRANSFER("io.ternmq.Transfer", "Announce");
+    TRANSFER("io.ternmq.Transfer", "Announce"),
+
+    /** Returns a version if the node accepts append connections and compact batches: {@code AppendTransport}. */
+    APPENDS("io.ternmq.Appends", "Version");
 
     private static final long RESPONSE_TIMEOUT_MS = 5_000;
 
@@ -57,7 +60,7 @@ public enum PeerRpc {
         this.method = method;
     }
 
-    private MethodDescriptor<String, String> descriptor() {
+    public MethodDescriptor<String, String> descriptor() {
         return MethodDescriptor.<String, String>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(service, method))
@@ -80,7 +83,7 @@ public enum PeerRpc {
         });
     }
 
-    private ServerServiceDefinition serviceDefinition(UnaryOperator<String> text) {
+    public ServerServiceDefinition serviceDefinition(UnaryOperator<String> text) {
         return ServerServiceDefinition.builder(service)
                 .addMethod(descriptor(), ServerCalls.asyncUnaryCall((request, response) -> {
                     response.onNext(text.apply(request));

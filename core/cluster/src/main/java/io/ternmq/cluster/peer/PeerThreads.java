@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
  * <p>Idle threads end, so there is nothing to close. The threads are never interrupted, because an interrupt would
  * close the log's file channels.
  */
-final class PeerThreads {
+public final class PeerThreads {
     static final long IDLE_S_MAX = 2;
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -40,7 +40,7 @@ final class PeerThreads {
     }
 
     /** Returns an executor that runs its tasks on the pool one at a time, in order. */
-    static Executor serial() {
+    public static Executor serial() {
         return MoreExecutors.newSequentialExecutor(POOL);
     }
 }

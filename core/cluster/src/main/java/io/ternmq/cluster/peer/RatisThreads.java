@@ -93,7 +93,8 @@ public final class RatisThreads {
         read(server, "pauseMonitor", JvmPauseMonitor.class).stop();
     }
 
-    static <T> T read(Object owner, String name, Class<T> type) {
+    /** Reads a private field of Ratis. */
+    public static <T> T read(Object owner, String name, Class<T> type) {
         try {
             return type.cast(field(owner, name).get(owner));
         } catch (ReflectiveOperationException e) {
@@ -101,7 +102,8 @@ public final class RatisThreads {
         }
     }
 
-    static void write(Object owner, String name, Object value) {
+    /** Replaces a private field of Ratis. */
+    public static void write(Object owner, String name, Object value) {
         try {
             field(owner, name).set(owner, value);
         } catch (ReflectiveOperationException e) {

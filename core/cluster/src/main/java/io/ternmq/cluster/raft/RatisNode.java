@@ -48,6 +48,7 @@ public final class RatisNode {
     }
 
     private final ClientId clientId = ClientId.randomId();
+    private final AppendTransport transport = new AppendTransport();
     private final Servers servers;
     private final boolean monitorsPauses;
     private volatile @Nullable RaftServer server;
@@ -62,6 +63,19 @@ public final class RatisNode {
     /** Returns the client id under which this node proposes batches. */
     public ClientId clientId() {
         return clientId;
+    }
+
+    public AppendTransport transport() {
+        return transport;
+    }
+
+    /** Returns whether all other members are known to read compact batches. */
+    public boolean areAllUpgraded() {
+        try {
+            return transport.areAllUpgraded(division());
+        } catch (IOException | IllegalStateException e) {
+            return false;
+        }
     }
 
     /** Starts the server without a Raft group, so that it can respond to peers. */
@@ -84,6 +98,7 @@ public final class RatisNode {
         RaftServer built = builder.build();
         server = built;
         RatisThreads.beforeStart(built);
+        transport.attach(built);
         built.start();
         if (!monitorsPauses) {
             RatisThreads.stopPauseMonitor(built);

@@ -20,6 +20,11 @@ public final class BatchParts {
     private final List<byte[]> parts = new ArrayList<>();
     private long partsTerm;
 
+    /** Returns whether a Raft entry that starts with these 8 bytes holds only a part of a batch. */
+    static boolean isPart(long header) {
+        return (header & (CONTINUES | MORE_FOLLOW)) != 0;
+    }
+
     /**
      * Splits a batch into parts.
      *
@@ -55,7 +60,7 @@ public final class BatchParts {
     public Applied join(long term, long index, byte[] part) {
         long header = ByteBuffer.wrap(part).getLong();
         boolean isLate = (header & TERM) != term;
-        if ((header & (CONTINUES | MORE_FOLLOW)) == 0) {
+        if (!isPart(header)) {
             if (!isLate) {
                 parts.clear();
             }

@@ -13,6 +13,9 @@ public interface Consensus {
      */
     void propose(byte[] frame);
 
+    /** Returns whether all nodes are known to read {@linkplain CompactBatch compact batches}. */
+    boolean acceptsCompactBatches();
+
     /** Steps down, because this node cannot act as the leader. */
     void stepDown();
 

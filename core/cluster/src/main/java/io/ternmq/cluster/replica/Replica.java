@@ -46,6 +46,8 @@ public final class Replica implements EntryCommitter {
     private final int partBytesMax;
     private final BatchTimes batchTimes = new BatchTimes();
     private final BatchParts parts = new BatchParts();
+    private final BatchCompactor compactor = new BatchCompactor();
+    private final CompactBatch compactBatch = new CompactBatch();
     private final EventQueue events = new EventQueue();
     private volatile @Nullable Consensus consensus;
     /** The term in which the local shard acts as the leader. */
@@ -163,7 +165,7 @@ public final class Replica implements EntryCommitter {
         if (term == NOT_LEADING || target == null) {
             throw new LeadershipLostException("this node is no longer the leader");
         }
-        byte[] frame = frame(term, entries);
+        byte[] frame = frame(target, term, entries);
         long beginNanos = lease.nowNanos();
         long index = -1;
         for (byte[] part : BatchParts.split(frame, partBytesMax)) {
@@ -201,16 +203,23 @@ public final class Replica implements EntryCommitter {
         }
     }
 
-    private byte[] frame(long term, ByteBuffer entries) {
+    private byte[] frame(Consensus target, long term, ByteBuffer entries) {
         ShardLog log = shardLog;
         ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());
-        int checkBytes = check == null ? 0 : check.remaining();
-        ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + entries.remaining() + checkBytes);
-        frame.putLong(term).put(entries.duplicate());
-        if (check != null) {
-            frame.put(check);
+        ByteBuffer trailer = check == null ? ByteBuffer.allocate(0) : check;
+        int bytes = entries.remaining() + trailer.remaining();
+        // For an older follower, each Raft entry must expand by itself to the size of one part at most.
+        if (bytes <= partBytesMax && BatchCompactor.isWorthwhile(entries) && target.acceptsCompactBatches()) {
+            byte[] compact = compactor.compact(term, entries, trailer);
+            if (compact != null) {
+                return compact;
+            }
         }
-        return frame.array();
+        return ByteBuffer.allocate(FRAME_HEADER_BYTES + bytes)
+                .putLong(term)
+                .put(entries.duplicate())
+                .put(trailer)
+                .array();
     }
 
     // ---- replica thread
@@ -301,7 +310,7 @@ public final class Replica implements EntryCommitter {
     }
 
     private void follow(Applied batch) throws IOException {
-        ByteBuffer entries = ByteBuffer.wrap(batch.frame());
+        ByteBuffer entries = compactBatch.expand(batch.frame());
         long decidedTerm = entries.getLong();
         CommitLog log = requiredLog().log();
         long endBefore = log.end().position();

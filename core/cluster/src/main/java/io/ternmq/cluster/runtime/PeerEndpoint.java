@@ -90,6 +90,7 @@ public final class PeerEndpoint {
             responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
         PeerRpc.register(responses, parameters, PeerStreams.service(local.host()::acceptStream));
+        local.ratis().transport().register(parameters);
 
         server.setParameters(parameters);
         return server.setServerId(id)

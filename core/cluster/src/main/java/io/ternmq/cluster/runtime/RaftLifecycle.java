@@ -103,6 +103,11 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     }
 
     @Override
+    public boolean acceptsCompactBatches() {
+        return ratis.areAllUpgraded();
+    }
+
+    @Override
     public void stepDown() {
         ratis.stepDown();
     }

@@ -38,6 +38,8 @@ public final class ReplicaLoop {
     private final Replica replica;
     private final LeaderBalance balance;
     private final Thread thread = new Thread(this::run, "tern-replica");
+    private final EpochClock clock;
+    private long membersStoredMs;
 
     public ReplicaLoop(
             LocalReplica local,
@@ -47,6 +49,7 @@ public final class ReplicaLoop {
             CorruptRanges corruptRanges,
             EpochClock clock) {
         this.local = local;
+        this.clock = clock;
         this.raft = raft;
         this.transfer = transfer;
         this.isClockSkewed = isClockSkewed;
@@ -99,7 +102,13 @@ public final class ReplicaLoop {
         }
     }
 
+    /** At most twice in the time of an idle round, however many batches arrive. */
     private void storeMembers() {
+        long nowMs = clock.time();
+        if (Math.abs(nowMs - membersStoredMs) < ROUND_MS / 2) {
+            return;
+        }
+        membersStoredMs = nowMs;
         try {
             local.membership().update(ratis.nodes());
         } catch (IOException | IllegalStateException e) {

@@ -38,13 +38,19 @@ final class ClusterLife {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<String, Send> sends = new LinkedHashMap<>();
     private final Map<String, Integer> queueIds = new LinkedHashMap<>();
+    private final int bodyBytesMax;
+    private final int sendsPerBatchMax;
     private int nextBody;
 
     ClusterLife(long seed) {
         random = new Random(seed);
         order = new SimulatedOrder(random);
+        boolean hasCompactBatches = seed % 3 == 0; // otherwise many batches have parts
+        bodyBytesMax = hasCompactBatches ? 100 : 2_000;
+        sendsPerBatchMax = hasCompactBatches ? 30 : 5;
         for (int i = 0; i < 3; i++) {
-            nodes.add(new SimulatedNode(i, seed, order, clock));
+            nodes.add(
+                    new SimulatedNode(i, seed, order, clock, hasCompactBatches ? 8_192 : SimulatedNode.PART_BYTES_MAX));
         }
     }
 
@@ -104,8 +110,8 @@ final class ClusterLife {
             boolean unused =
                     shard.submit(StateCommands.putTopicIfAbsent(TopicConfig.of(TOPIC, QUEUES), new Nobody<>()));
         } else {
-            for (int i = random.nextInt(5); i >= 0; i--) {
-                String body = nextBody++ + "x".repeat(random.nextInt(2_000));
+            for (int i = random.nextInt(sendsPerBatchMax); i >= 0; i--) {
+                String body = nextBody++ + "x".repeat(random.nextInt(bodyBytesMax));
                 int queueId = random.nextInt(QUEUES);
                 queueIds.put(body, queueId);
                 sends.put(body, SteppedShard.send(shard, TOPIC, queueId, body));

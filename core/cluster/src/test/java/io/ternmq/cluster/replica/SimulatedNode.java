@@ -25,7 +25,7 @@ final class SimulatedNode implements ShardHost {
 
     private static final int KIB = 1024;
     /** So small that many batches have parts. */
-    private static final int PART_BYTES_MAX = 512;
+    static final int PART_BYTES_MAX = 512;
 
     private static final ShardListener SILENT = new ShardListener() {};
 
@@ -34,6 +34,7 @@ final class SimulatedNode implements ShardHost {
     private final SimulatedOrder order;
     private final TurnedClock clock;
     private final ShardSettings settings;
+    private final int partBytesMax;
     private Replica replica;
     private AppliedIndexTracker appliedIndexTracker;
     private long toldIndex;
@@ -43,6 +44,11 @@ final class SimulatedNode implements ShardHost {
     private @Nullable Throwable failure;
 
     SimulatedNode(int number, long seed, SimulatedOrder order, TurnedClock clock) {
+        this(number, seed, order, clock, PART_BYTES_MAX);
+    }
+
+    SimulatedNode(int number, long seed, SimulatedOrder order, TurnedClock clock, int partBytesMax) {
+        this.partBytesMax = partBytesMax;
         this.number = number;
         this.disk = new FaultyDisk(seed + number);
         this.order = order;
@@ -66,7 +72,7 @@ final class SimulatedNode implements ShardHost {
                     appliedIndexTracker,
                     LeaderLease.below(ELECTION_MS_MIN, clock),
                     () -> true,
-                    PART_BYTES_MAX);
+                    partBytesMax);
             toldIndex = appliedIndexTracker.flushed().index();
             shard = null;
             isUp = true;
@@ -75,6 +81,11 @@ final class SimulatedNode implements ShardHost {
                         @Override
                         public void propose(byte[] frame) {
                             decide(frame);
+                        }
+
+                        @Override
+                        public boolean acceptsCompactBatches() {
+                            return number != 0; // so that a Raft log has both forms
                         }
 
                         @Override

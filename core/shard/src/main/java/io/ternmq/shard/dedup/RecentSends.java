@@ -97,7 +97,8 @@ public final class RecentSends {
     /** Adds a message that was replicated from another node or replayed at startup. */
     public void add(DirectBuffer buffer, int index, int length, long position) {
         record.wrap(buffer, index, length);
-        scanner.wrap(buffer, record.propertiesIndex(), record.propertiesLength());
+        int properties = record.propertiesIndex();
+        scanner.wrap(buffer, properties, index + length - properties); // the properties end the record
         while (scanner.next()) {
             if (scanner.nameIs(PropertyNames.UNIQUE_KEY)) {
                 add(

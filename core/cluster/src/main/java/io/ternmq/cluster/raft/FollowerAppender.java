@@ -1,0 +1,120 @@
+package io.ternmq.cluster.raft;
+
+import io.ternmq.cluster.replica.CompactBatch;
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/** Ratis' thread that sends entries to one follower. It owns one {@link AppendCall} at a time. */
+final class FollowerAppender extends GrpcLogAppender {
+    /** An older follower gets the entries expanded, and accepts requests of 15 MB. */
+    static final int EXPANDED_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+
+    private static final ThreadLocal<FollowerAppender> CURRENT = new ThreadLocal<>();
+
+    private final AwaitForSignal work = new KeptSignal();
+    private @Nullable AppendCall call;
+
+    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+    }
+
+    /** Ends the previous call of this thread's appender: after an error Ratis opens a new call, but closes none. */
+    static void adopt(AppendCall next) {
+        CURRENT.get().replaceCall(next);
+    }
+
+    private void replaceCall(@Nullable AppendCall next) {
+        if (call != null) {
+            call.abandon();
+        }
+        call = next;
+    }
+
+    @Override
+    public void run() throws IOException {
+        CURRENT.set(this);
+        try {
+            super.run();
+        } finally {
+            CURRENT.remove();
+            replaceCall(null);
+        }
+    }
+
+    /** Ratis notifies for each response and each change of a commit index, mostly with nothing to send. */
+    @Override
+    public void notifyLogAppender() {
+        if (!getRaftLog().isOpened() || shouldSendAppendEntries()) {
+            work.signal();
+        }
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return work;
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        return request == null || request.getEntriesCount() <= 1 ? request : limited(request);
+    }
+
+    /** Leaves the entries beyond {@link #EXPANDED_REQUEST_BYTES_MAX} to the next request. */
+    static AppendEntriesRequestProto limited(AppendEntriesRequestProto request) {
+        long bytes = 0;
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            bytes += CompactBatch.expandedBytes(BackingArray.of(
+                    request.getEntries(i).getStateMachineLogEntry().getLogData()));
+            if (i > 0 && bytes > EXPANDED_REQUEST_BYTES_MAX) {
+                return request.toBuilder()
+                        .clearEntries()
+                        .addAllEntries(request.getEntriesList().subList(0, i))
+                        .setLeaderCommit(Math.min(
+                                request.getLeaderCommit(),
+                                request.getEntries(i - 1).getIndex()))
+                        .build();
+            }
+        }
+        return request;
+    }
+
+    /**
+     * Keeps a signal that arrives just before the wait. Ratis' own class drops it, and the entry would wait for the
+     * next heartbeat.
+     */
+    private static final class KeptSignal extends AwaitForSignal {
+        private final Semaphore signals = new Semaphore(0);
+
+        KeptSignal() {
+            super("appender");
+        }
+
+        @Override
+        public void await() throws InterruptedException {
+            signals.acquire();
+        }
+
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            return signals.tryAcquire(time, unit);
+        }
+
+        @Override
+        public void signal() {
+            if (signals.availablePermits() == 0) {
+                signals.release();
+            }
+        }
+    }
+}
