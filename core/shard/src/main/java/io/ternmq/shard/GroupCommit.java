@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -10,14 +11,28 @@ import org.agrona.concurrent.NanoClock;
  * permanently into two alternating groups.
  *
  * <p>A batch therefore waits for as many producers as were pending at the last fsync. It waits only while they arrive
- * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time. Shard
- * thread only.
+ * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time.
+ *
+ * <p>A replicated commit also costs CPU time on every node, so a replicated batch waits longer for many producers. That
+ * only pays if they all wait for their responses, in which case hardly any send arrives during the commit. Otherwise
+ * the longer wait is suspended. Shard thread only.
  */
 final class GroupCommit {
     /** The maximum gap between arrivals is an fsync's duration divided by this value. */
     private static final int ARRIVAL_GAP_DIVISOR = 4;
 
+    private static final int LONG_WAIT_WRITERS_MIN = 16;
+    private static final int LONG_WAIT_COMMITS = 2;
+    /** After a slower commit, the usual wait is long enough. */
+    private static final long FAST_COMMIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    /** A long wait has failed if the writers divided by this value are fewer than the arrivals during the commit. */
+    private static final int LATE_WRITERS_DIVISOR = 8;
+
+    static final int FAILED_LONG_WAITS_MAX = 4;
+    static final int SUSPENDED_BATCHES = 256;
+
     private final NanoClock clock;
+    private final boolean isReplicated;
     private long startNanos;
     private long lastNanos;
     /** The shorter of the last two fsyncs, so that one stall is not followed by a wait as long. */
@@ -28,7 +43,12 @@ final class GroupCommit {
     private int arrived;
     private int expected;
 
-    GroupCommit(NanoClock clock) {
+    private boolean waitsLong;
+    private int failedLongWaits;
+    private int suspendedBatches;
+
+    GroupCommit(NanoClock clock, boolean isReplicated) {
+        this.isReplicated = isReplicated;
         this.clock = clock;
     }
 
@@ -47,13 +67,24 @@ final class GroupCommit {
     /**
      * Called after the producers waiting for the fsync were acknowledged.
      *
-     * @param writers the number of those producers, plus the number of commands that arrived during the fsync
+     * @param writers the number of those producers
+     * @param late the number of commands that arrived during the fsync
      */
-    void onAcknowledged(int writers) {
-        expected = writers;
+    void onAcknowledged(int writers, int late) {
+        expected = writers + late;
+        if (isReplicated) {
+            chooseWait(waitsLong && late > writers / LATE_WRITERS_DIVISOR);
+        }
         arrived = 0;
         acknowledgedNanos = clock.nanoTime();
         lastArrivalNanos = acknowledgedNanos;
+    }
+
+    private void chooseWait(boolean hasLongWaitFailed) {
+        failedLongWaits = hasLongWaitFailed ? failedLongWaits + 1 : 0;
+        suspendedBatches =
+                failedLongWaits == FAILED_LONG_WAITS_MAX ? SUSPENDED_BATCHES : Math.max(0, suspendedBatches - 1);
+        waitsLong = suspendedBatches == 0 && expected >= LONG_WAIT_WRITERS_MIN && usualNanos <= FAST_COMMIT_NANOS_MAX;
     }
 
     /** Returns whether to delay the fsync for more producers, given the number already in the batch. */
@@ -66,8 +97,8 @@ final class GroupCommit {
             arrived = writers;
             lastArrivalNanos = nowNanos;
         }
-        return nowNanos - lastArrivalNanos < usualNanos / ARRIVAL_GAP_DIVISOR
-                && nowNanos - acknowledgedNanos < usualNanos;
+        return nowNanos - lastArrivalNanos < (waitsLong ? usualNanos : usualNanos / ARRIVAL_GAP_DIVISOR)
+                && nowNanos - acknowledgedNanos < (waitsLong ? usualNanos * LONG_WAIT_COMMITS : usualNanos);
     }
 
     long lastNanos() {

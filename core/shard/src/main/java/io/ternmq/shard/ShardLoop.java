@@ -113,7 +113,7 @@ final class ShardLoop {
         this.catalog = catalog;
         this.clock = new ShardClock(clock, nanoClock, log.lastTimeMs());
         this.clockSkewMonitor = new ClockSkewMonitor(this.clock, listener);
-        this.groupCommit = new GroupCommit(nanoClock);
+        this.groupCommit = new GroupCommit(nanoClock, opened.isReplicated());
         this.listener = listener;
         this.nowMs = this.clock.advance();
         this.claims = new QueueClaims(settings.queueLockMs());
@@ -455,7 +455,7 @@ final class ShardLoop {
         int arrived = mailbox.count();
         respond();
         if (syncFlush) {
-            groupCommit.onAcknowledged(writers + arrived);
+            groupCommit.onAcknowledged(writers, arrived);
         }
         committer.afterResponses(log);
     }
