@@ -67,6 +67,8 @@ public final class KafkaBench {
         var cluster = new TernMqCluster(tern, work, 1);
         String nodes = " --address tern://" + cluster.address().replace(';', ',');
         String paced = "--rate 100000 --warmup " + messages / 4 * 3;
+        // Three JVMs take longer than one to compile their hot code.
+        String replicated = SENDS + " --warmup " + messages;
         for (int run = 0; run < runs; run++) {
             measure("kafka", () -> kafka.start(Flush.ASYNC), "", messages);
             measure("tern", () -> single.start(Flush.ASYNC), "", messages);
@@ -74,8 +76,8 @@ public final class KafkaBench {
             measure("kafka-large", () -> kafka.start(Flush.ASYNC), LARGE, messages / 4);
             measure("tern-large", () -> single.start(Flush.ASYNC), LARGE, messages / 4);
             measure("tern-fsync-large", () -> single.start(Flush.SYNC), LARGE, messages / 4);
-            measure("kafka-three", () -> kafka.start(3), SENDS, messages);
-            measure("tern-three", () -> cluster.start(Flush.SYNC), SENDS + nodes, messages);
+            measure("kafka-three", () -> kafka.start(3), replicated, messages);
+            measure("tern-three", () -> cluster.start(Flush.SYNC), replicated + nodes, messages);
             measure("kafka-paced", () -> kafka.start(Flush.ASYNC), paced, messages);
             measure("tern-fsync-paced", () -> single.start(Flush.SYNC), paced, messages);
         }
