@@ -12,6 +12,13 @@ import java.nio.ByteBuffer;
  */
 final class SegmentPreallocator implements Maintenance.Task {
     private static final int STEP_BYTES_MAX = 1024 * 1024;
+
+    /**
+     * The step while preallocation keeps up. A producer's fsync waits for the step in progress, which takes 2 to 4 ms
+     * at the full size. A slow disk falls behind and gets full steps, which need fewer fsyncs.
+     */
+    private static final int SHORT_STEP_BYTES = 256 * 1024;
+
     private static final long CHECK_INTERVAL_MS = 500;
     /** Bytes kept preallocated on a full disk. */
     private static final int MINIMUM_BYTES = 512 * 1024;
@@ -67,7 +74,7 @@ final class SegmentPreallocator implements Maintenance.Task {
             if (!hasSpace(fills ? stepBytes : spares ? aheadBytes : 1, nowMs)) {
                 return fillMinimum(active, limit);
             }
-            return fills ? fill(active, limit, zeros) : spares && prepareSpare();
+            return fills ? fill(active, limit, step(active)) : spares && prepareSpare();
         } catch (IOException e) {
             markFull(nowMs); // harmless: only zeros were being written
             return false;
@@ -104,6 +111,11 @@ final class SegmentPreallocator implements Maintenance.Task {
         isSpaceAmple = false;
         diskSpaceGuard.full(true);
         nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+    }
+
+    private ByteBuffer step(Segment active) {
+        boolean keepsUp = active.filledEnd() - active.end() >= aheadBytes / 2;
+        return keepsUp ? zeros.clear().slice(0, Math.min(stepBytes, SHORT_STEP_BYTES)) : zeros;
     }
 
     private boolean fillMinimum(Segment active, long limit) throws IOException {

@@ -18,11 +18,19 @@ final class BlockFile implements AutoCloseable {
     static final String UNFINISHED_SUFFIX = ".tmp";
     private static final int FILL_BYTES = 64 * 1024;
 
+    /**
+     * The large blocks of busy queues fill a whole file between checkpoints. Writing it at once would stall producers'
+     * fsyncs for 10 ms.
+     */
+    private static final int LARGE_FSYNC_BYTES = 512 * 1024;
+
     private final MappedRegion region;
+    private final int fsyncBytes;
     private final UnsafeBuffer buffer;
     private final AtomicBoolean dirty = new AtomicBoolean(true);
 
-    private BlockFile(MappedRegion region) {
+    private BlockFile(MappedRegion region, BlockSize size) {
+        this.fsyncBytes = size == BlockSize.LARGE ? LARGE_FSYNC_BYTES : size.fileBytes();
         this.region = region;
         this.buffer = region.buffer();
     }
@@ -86,7 +94,7 @@ final class BlockFile implements AutoCloseable {
 
     private static BlockFile map(LogDirectory directory, BlockSize size, String name) throws IOException {
         try (StorageFile file = directory.open(name, OpenMode.WRITE)) {
-            return new BlockFile(file.map(0, size.fileBytes()));
+            return new BlockFile(file.map(0, size.fileBytes()), size);
         }
     }
 
@@ -103,7 +111,7 @@ final class BlockFile implements AutoCloseable {
     void fsyncIfDirty() throws IOException {
         if (dirty.getAndSet(false)) {
             try {
-                region.fsync();
+                region.fsyncInParts(fsyncBytes);
             } catch (IOException e) {
                 dirty.set(true);
                 throw e;

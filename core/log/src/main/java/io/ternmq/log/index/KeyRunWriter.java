@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 final class KeyRunWriter implements AutoCloseable {
     private static final int BUFFER_ENTRY_COUNT = 2048;
     /** A large run is fsynced in parts, because producers' fsyncs wait while the disk writes it. */
-    private static final int FSYNC_BYTES = 2 * 1024 * 1024;
+    private static final int FSYNC_BYTES = 768 * 1024;
 
     private final LogDirectory directory;
     private final String unfinishedName;

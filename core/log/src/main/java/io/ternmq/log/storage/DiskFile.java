@@ -80,6 +80,13 @@ final class DiskFile implements StorageFile {
         }
 
         @Override
+        public void fsyncInParts(int partBytes) {
+            for (int at = 0; at < memory.capacity(); at += partBytes) {
+                memory.force(at, Math.min(partBytes, memory.capacity() - at));
+            }
+        }
+
+        @Override
         public void close() {
             IoUtil.unmap(memory);
         }

@@ -11,6 +11,11 @@ public interface MappedRegion extends AutoCloseable {
     /** Blocks until all earlier writes to the region are on disk. */
     void fsync() throws IOException;
 
+    /** Like {@link #fsync}, but lets other threads' fsyncs run after each part of the given size. */
+    default void fsyncInParts(int partBytes) throws IOException {
+        fsync();
+    }
+
     @Override
     void close();
 }

@@ -15,8 +15,7 @@ class KeyRunWriterTest {
         try (KeyRunWriter writer = new KeyRunWriter(disk.root(), "run.tmp")) {
             disk.failForceAfter(1);
 
-            append(writer, KeyBuffer.ENTRY_COUNT_MAX);
-            append(writer, KeyBuffer.ENTRY_COUNT_MAX);
+            append(writer, KeyBuffer.ENTRY_COUNT_MAX * 3 / 4);
             assertThat(disk.hasPendingFailure()).isTrue();
 
             assertThatIOException().isThrownBy(() -> append(writer, KeyBuffer.ENTRY_COUNT_MAX));
