@@ -89,7 +89,13 @@ public final class RecordTemplate {
     }
 
     private boolean isKeyWhole() {
-        for (int i = keyAt; i < keyEnd; i++) {
+        int i = keyAt;
+        for (; i <= keyEnd - Long.BYTES; i += Long.BYTES) {
+            if (EightBytes.equalTo(EightBytes.at(propertiesView, i), MessageProperties.ENTRY_SEPARATOR) != 0) {
+                return false;
+            }
+        }
+        for (; i < keyEnd; i++) {
             if (properties[i] == MessageProperties.ENTRY_SEPARATOR) {
                 return false;
             }

@@ -1,5 +1,7 @@
 package io.ternmq.protocol.remoting;
 
+import java.util.Objects;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,15 +26,22 @@ public record StoredOffset(int queueId, long offset) {
      */
     public static List<StoredOffset> of(RemotingFrame response, int count) throws BadFieldException {
         String all = response.get(FIELD);
-        List<StoredOffset> places = new ArrayList<>(count);
         if (all == null) {
             int queueId = response.getInt("queueId");
             long offset = response.getLong("queueOffset");
-            for (int i = 0; i < count; i++) {
-                places.add(new StoredOffset(queueId, offset + i));
-            }
-            return places;
+            return new AbstractList<>() { // a view, so that a large batch needs no object for each message
+                @Override
+                public StoredOffset get(int index) {
+                    return new StoredOffset(queueId, offset + Objects.checkIndex(index, count));
+                }
+
+                @Override
+                public int size() {
+                    return count;
+                }
+            };
         }
+        List<StoredOffset> places = new ArrayList<>(count);
         for (String place : all.split(",", -1)) {
             places.add(parse(place));
         }

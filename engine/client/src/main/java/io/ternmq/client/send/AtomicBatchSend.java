@@ -68,7 +68,7 @@ final class AtomicBatchSend extends Request {
     @Override
     protected void write(RequestWriter out) {
         SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first)
-                .end(new BatchBodyWriter(messages, bytes));
+                .end(new BatchBodyWriter(messages));
     }
 
     @Override

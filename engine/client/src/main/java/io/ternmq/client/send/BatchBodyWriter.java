@@ -3,20 +3,68 @@ package io.ternmq.client.send;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.client.wire.RequestWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}.
- *
- * @param length the sum of their {@link WireMessage#batchedBytes}
+ * Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}. The small messages of
+ * a long batch are encoded as they are added, while they are still in the sending thread's cache. Not thread-safe.
  */
-record BatchBodyWriter(List<WireMessage> messages, int length) implements RequestWriter.Body {
+final class BatchBodyWriter implements RequestWriter.Body {
+
+    /** So many messages are kept as they are, since a short batch would leave most of a chunk unused. */
+    private static final int UNPACKED_COUNT = 16;
+
+    /** A larger message is not worth a second copy. */
+    private static final int PACKED_BYTES_MAX = 512;
+
+    private static final int CHUNK_BYTES = 4 * 1024;
+
+    /** Each is a {@link WireMessage}, or a {@link ByteBuffer} that is filled up to its position. */
+    private final List<Object> parts = new ArrayList<>();
+
+    private @Nullable ByteBuffer chunk;
+    private int length;
+
+    BatchBodyWriter(List<WireMessage> messages) {
+        for (WireMessage message : messages) {
+            parts.add(message);
+            length += message.batchedBytes();
+        }
+    }
+
+    void add(WireMessage message) {
+        int bytes = message.batchedBytes();
+        length += bytes;
+        ByteBuffer last = chunk;
+        if (last != null && bytes <= last.remaining()) {
+            write(message, last);
+        } else if (bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT) {
+            chunk = ByteBuffer.allocate(CHUNK_BYTES);
+            parts.add(chunk);
+            write(message, chunk);
+        } else {
+            chunk = null;
+            parts.add(message);
+        }
+    }
 
     @Override
+    public int length() {
+        return length;
+    }
+
+    @Override
+    @SuppressWarnings("ByteBufferBackingArray") // the chunks are whole arrays
     public void writeTo(ByteBuf out) {
         ByteBuffer bytes = out.ensureWritable(length).nioBuffer(out.writerIndex(), length);
-        for (int i = 0; i < messages.size(); i++) {
-            write(messages.get(i), bytes);
+        for (Object part : parts) {
+            if (part instanceof ByteBuffer packed) {
+                bytes.put(packed.array(), 0, packed.position());
+            } else {
+                write((WireMessage) part, bytes);
+            }
         }
         out.writerIndex(out.writerIndex() + length);
     }

@@ -34,9 +34,9 @@ final class BatchSend extends Request implements RequestBatcher {
     private final SendAccumulator accumulator;
     private final ServerConnection connection;
     private final WireMessage first;
-    private final List<WireMessage> messages = new ArrayList<>();
+    private final BatchBodyWriter body = new BatchBodyWriter(List.of());
+    private final List<String> ids = new ArrayList<>();
     private final List<SendListener<SendReceipt>> listeners = new ArrayList<>();
-    private int bytes;
     private int appendedHeldBytes;
 
     BatchSend(
@@ -52,8 +52,8 @@ final class BatchSend extends Request implements RequestBatcher {
 
     /** Returns false if the message needs a new batch, or if the connection would reject it. */
     boolean tryAppend(ServerConnection to, WireMessage message, SendListener<SendReceipt> listener) {
-        if (messages.size() == COUNT_MAX
-                || bytes + message.batchedBytes() > BYTES_MAX
+        if (ids.size() == COUNT_MAX
+                || body.length() + message.batchedBytes() > BYTES_MAX
                 || message.sysFlag() != first.sysFlag()
                 || !connection.equals(to)
                 || !connection.reserve(message.heldBytes())) {
@@ -65,9 +65,9 @@ final class BatchSend extends Request implements RequestBatcher {
     }
 
     private void append(WireMessage message, SendListener<SendReceipt> listener) {
-        messages.add(message);
+        body.add(message);
+        ids.add(message.id());
         listeners.add(listener);
-        bytes += message.batchedBytes();
     }
 
     ServerConnection connection() {
@@ -97,7 +97,7 @@ final class BatchSend extends Request implements RequestBatcher {
 
     @Override
     protected String description() {
-        return (messages.size() == 1 ? "send to " : "send " + messages.size() + " messages to ") + first.partition();
+        return (ids.size() == 1 ? "send to " : "send " + ids.size() + " messages to ") + first.partition();
     }
 
     @Override
@@ -117,12 +117,12 @@ final class BatchSend extends Request implements RequestBatcher {
 
     @Override
     protected void write(RequestWriter out) {
-        if (messages.size() == 1) {
+        if (ids.size() == 1) {
             SendFields.write(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first)
                     .end(first.body());
         } else {
             SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, accumulator.context(), first)
-                    .end(new BatchBodyWriter(messages, bytes));
+                    .end(body);
         }
     }
 
@@ -137,7 +137,7 @@ final class BatchSend extends Request implements RequestBatcher {
         }
         List<StoredOffset> places;
         try {
-            places = StoredOffset.of(response, messages.size());
+            places = StoredOffset.of(response, ids.size());
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
@@ -151,7 +151,7 @@ final class BatchSend extends Request implements RequestBatcher {
         List<Runnable> tasks = new ArrayList<>(places.size());
         for (int i = 0; i < places.size(); i++) {
             StoredOffset place = places.get(i);
-            SendReceipt receipt = messages.get(i).receipt(place.queueId(), place.offset(), recallHandle);
+            SendReceipt receipt = first.receipt(ids.get(i), place.queueId(), place.offset(), recallHandle);
             Runnable task = listeners.get(i).onStored(receipt);
             if (task != null) {
                 tasks.add(task);
@@ -171,6 +171,6 @@ final class BatchSend extends Request implements RequestBatcher {
     }
 
     private void releaseAppended() {
-        connection.release(messages.size() - 1, appendedHeldBytes);
+        connection.release(ids.size() - 1, appendedHeldBytes);
     }
 }

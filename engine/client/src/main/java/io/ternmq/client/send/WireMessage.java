@@ -29,9 +29,14 @@ public record WireMessage(
     }
 
     SendReceipt receipt(int queueId, long offset, Optional<String> recallHandle) {
+        return receipt(id, queueId, offset, recallHandle);
+    }
+
+    /** Returns the receipt of another message to the same partition. */
+    SendReceipt receipt(String otherId, int queueId, long offset, Optional<String> recallHandle) {
         Partition stored =
                 queueId == partition.id() ? partition : new Partition(partition.topic(), partition.broker(), queueId);
-        return new SendReceipt(id, stored, offset, recallHandle);
+        return new SendReceipt(otherId, stored, offset, recallHandle);
     }
 
     int bytes() {

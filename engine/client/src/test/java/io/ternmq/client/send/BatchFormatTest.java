@@ -1,5 +1,6 @@
 package io.ternmq.client.send;
 
+import java.util.Random;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,14 +21,23 @@ class BatchFormatTest {
     private static final Partition PARTITION = new Partition("t", "b", 0);
 
     @Property(tries = 200, seed = "1")
-    void rocketMqReadsOurBatches(@ForAll @Size(min = 1, max = 20) List<byte[]> bodies) throws Exception {
+    void rocketMqReadsOurBatches(@ForAll long seed) throws Exception {
+        var random = new Random(seed);
+        List<byte[]> bodies = new ArrayList<>();
+        for (int left = 1 + random.nextInt(200); left > 0; left--) {
+            byte[] body = new byte[random.nextInt(random.nextInt(8) == 0 ? 5_000 : 200)];
+            random.nextBytes(body);
+            bodies.add(body);
+        }
         List<WireMessage> drafts = new ArrayList<>();
         for (int i = 0; i < bodies.size(); i++) {
             drafts.add(draft(i, bodies.get(i), 0));
         }
         int length = drafts.stream().mapToInt(WireMessage::batchedBytes).sum();
         ByteBuf out = Unpooled.buffer();
-        new BatchBodyWriter(drafts, length).writeTo(out);
+        var writer = new BatchBodyWriter(drafts.subList(0, 1));
+        drafts.subList(1, drafts.size()).forEach(writer::add);
+        writer.writeTo(out);
         assertThat(out.readableBytes()).isEqualTo(length);
 
         List<Message> read = MessageDecoder.decodeMessages(ByteBuffer.wrap(out.array(), 0, length));
