@@ -213,18 +213,15 @@ final class ReceiveJob {
         }
     }
 
-    private List<DeliveryPlan> read(ReceiveLongPoll poll, LeasedMessageSink target, ReadScratch scratch) {
+    private List<DeliveryPlan> read(ReceiveLongPoll poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
-        LeasedMessageSink sink = (record, lease) -> {
-            oldestMs = Math.min(oldestMs, record.storeTimestamp());
-            return target.accept(record, lease);
-        };
         LeasedMessageReader.Wanted wanted = new LeasedMessageReader.Wanted(request.topic(), filter, retryMax);
         List<DeliveryPlan> deliveries = new ArrayList<>(poll.leased().size());
         for (LeasedMessages taken : poll.leased()) {
             DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);
-            new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax())
-                    .read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
+            var reader = new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax());
+            reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
+            oldestMs = Math.min(oldestMs, reader.oldestMs());
             deliveries.add(deliveryPlan);
         }
         return deliveries;

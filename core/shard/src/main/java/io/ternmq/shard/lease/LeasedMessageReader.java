@@ -28,6 +28,7 @@ public final class LeasedMessageReader implements RecordSink {
     private final MessageRecord record = new MessageRecord();
     private int next;
     private int runEnd;
+    private long oldestMs = Long.MAX_VALUE;
 
     /**
      * The consumer's subscription.
@@ -57,6 +58,11 @@ public final class LeasedMessageReader implements RecordSink {
             runEnd = endOfRun();
             readRun(log, scratch);
         }
+    }
+
+    /** Returns the store time of the first message offered to the sink, or {@link Long#MAX_VALUE}. */
+    public long oldestMs() {
+        return oldestMs;
     }
 
     @Override
@@ -115,6 +121,9 @@ public final class LeasedMessageReader implements RecordSink {
         } else if (wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
+        }
+        if (oldestMs == Long.MAX_VALUE) {
+            oldestMs = message.storeTimestamp();
         }
         LeasedMessageSink.Entry lease = new LeasedMessageSink.Entry(
                 deliveryPlan.leased(), offsets[next], index, length, attempts(), reconsumeTimes);
