@@ -9,9 +9,21 @@ import java.io.IOException;
 final class IndexUpkeep implements Maintenance.Task {
     private static final long RETRY_MS = 1_000;
 
+    /**
+     * While keys are being appended, a merge copies this many keys for each new one. Each key is merged three times, so
+     * merges keep up. At full speed they would take a core and the disk from producers for seconds.
+     */
+    private static final int MERGED_PER_APPENDED = 8;
+
+    /** However few keys are appended, a merge continues after this time. */
+    private static final long MERGE_PAUSE_MS_MAX = 50;
+
     private final Indexes indexes;
     private final Checkpoints checkpoints;
     private long retryMs = Long.MIN_VALUE;
+    private long stepMs;
+    private long stepAppendedCount;
+    private long dueAppendedCount;
 
     IndexUpkeep(Indexes indexes, Checkpoints checkpoints) {
         this.indexes = indexes;
@@ -31,10 +43,26 @@ final class IndexUpkeep implements Maintenance.Task {
                 return true;
             }
             keys.deleteOldRuns();
-            return keys.mergeRuns(checkpoints.newestReplayPosition());
+            return isMergeStepDue(keys.isMerging(), keys.appendedCount(), nowMs)
+                    && keys.mergeRuns(checkpoints.newestReplayPosition());
         } catch (IOException e) {
             retryMs = nowMs + RETRY_MS;
             return false;
         }
+    }
+
+    /** Returns whether to do a step now, and if so counts it. */
+    boolean isMergeStepDue(boolean isMerging, long appendedCount, long nowMs) {
+        if (isMerging
+                && appendedCount != stepAppendedCount
+                && appendedCount < dueAppendedCount
+                && Math.abs(nowMs - stepMs) < MERGE_PAUSE_MS_MAX) {
+            return false;
+        }
+        dueAppendedCount = (isMerging ? Math.min(dueAppendedCount, appendedCount) : appendedCount)
+                + KeyIndex.MERGE_STEP_KEYS / MERGED_PER_APPENDED;
+        stepAppendedCount = appendedCount;
+        stepMs = nowMs;
+        return true;
     }
 }

@@ -39,8 +39,8 @@ final class SpareSegment {
                 ByteBuffer step = zeros.duplicate();
                 file.write(step, bytes);
                 bytes += step.position();
+                file.fsync(); // in steps, because producers' fsyncs wait while the disk writes
             }
-            file.fsync();
         }
         filledBytes = bytes;
     }

@@ -5,10 +5,14 @@ import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.agrona.CloseHelper;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,12 @@ public final class KeyIndex implements AutoCloseable {
 
     public static final int RECORD_KEY_COUNT_MAX = 255;
 
+    /** The number of keys that one call of {@link #mergeRuns} copies. */
+    public static final int MERGE_STEP_KEYS = 32 * 1024;
+
+    /** The inputs of a larger merge are deleted one per step, because freeing disk blocks can stall other writes. */
+    private static final long DELETED_KEYS_MAX = 256 * 1024;
+
     private static final long NO_POSITION = -1;
 
     private final LogBounds bounds;
@@ -41,6 +51,12 @@ public final class KeyIndex implements AutoCloseable {
     private final Object sorting = new Object();
     private final Object merging = new Object();
     private final Object changing = new Object();
+    private final AtomicLong appendedCount = new AtomicLong();
+
+    /** Runs that a merged run has replaced and whose files are not deleted yet. */
+    private final Queue<KeyRun> replaced = new ArrayDeque<>();
+
+    private KeyMerger.@Nullable Merge merge;
     private volatile KeyView view = KeyView.EMPTY;
     private final Queue<KeyBuffer> unused = new ConcurrentLinkedQueue<>();
     private @Nullable KeyBuffer active;
@@ -151,6 +167,7 @@ public final class KeyIndex implements AutoCloseable {
         }
         buffer.append(keyHashes, count, position, timeMs);
         lastPosition = position;
+        appendedCount.lazySet(appendedCount.getPlain() + count);
     }
 
     /**
@@ -213,24 +230,68 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Merges adjacent runs into one if there are enough of them. Maintenance thread only.
+     * Does one step of merging adjacent runs into one, if there are enough of them. Maintenance thread only.
      *
      * @param endPosition the position at which the buffer was sealed for the last completed checkpoint; only runs
      *     before this position are merged, so that no merged run crosses it
-     * @return whether runs were merged
+     * @return whether there was a step to do
      * @throws CorruptIndexException if a run is corrupt; lookups still use that run, but it is never merged again
      */
     public boolean mergeRuns(long endPosition) throws IOException {
         synchronized (merging) {
-            List<KeyRun> parts = KeyMerger.choose(view.runs(), endPosition);
-            if (parts.isEmpty()) {
-                return false;
+            if (!replaced.isEmpty()) {
+                replaced.remove().retire();
+                return true;
             }
-            KeyRun merged = merger.merge(parts, bounds.startPosition());
-            change(current -> current.withMerged(parts, merged));
-            parts.forEach(KeyRun::retire);
+            KeyMerger.Merge current = merge;
+            if (current == null) {
+                List<KeyRun> parts = KeyMerger.choose(view.runs(), endPosition);
+                if (parts.isEmpty()) {
+                    return false;
+                }
+                current = merger.begin(parts, bounds.startPosition());
+                merge = current;
+            }
+            step(current);
             return true;
         }
+    }
+
+    private void step(KeyMerger.Merge current) throws IOException {
+        KeyRun merged;
+        try {
+            merged = current.step();
+        } catch (IOException | RuntimeException e) {
+            endMerge();
+            throw e;
+        }
+        if (merged != null) {
+            endMerge();
+            change(before -> before.withMerged(current.runs(), merged));
+            if (merged.span().count() > DELETED_KEYS_MAX) {
+                replaced.addAll(current.runs());
+            } else {
+                current.runs().forEach(KeyRun::retire);
+            }
+        }
+    }
+
+    /** An unfinished file is overwritten by the next merge. */
+    private void endMerge() {
+        CloseHelper.quietClose(merge); // a finished file has been fsynced
+        merge = null;
+    }
+
+    /** Returns whether {@link #mergeRuns} has begun a merge and has steps left. Maintenance thread only. */
+    public boolean isMerging() {
+        synchronized (merging) {
+            return merge != null || !replaced.isEmpty();
+        }
+    }
+
+    /** Returns the number of keys appended since the index was opened. Thread-safe. */
+    public long appendedCount() {
+        return appendedCount.get();
     }
 
     /** Deletes runs that end before the log start position. Maintenance thread only. */
@@ -239,11 +300,20 @@ public final class KeyIndex implements AutoCloseable {
             List<KeyRun> old = view.runs().stream()
                     .filter(run -> run.span().lastPosition() < bounds.startPosition())
                     .toList();
+            if (merge != null && !Collections.disjoint(merge.runs(), old)) {
+                endMerge();
+            }
             if (!old.isEmpty()) {
+                retireReplaced(); // first, or a restart could find some of them without their merged run
                 change(current -> current.without(old));
                 old.forEach(KeyRun::retire);
             }
         }
+    }
+
+    private void retireReplaced() {
+        replaced.forEach(KeyRun::retire);
+        replaced.clear();
     }
 
     /**
@@ -334,6 +404,8 @@ public final class KeyIndex implements AutoCloseable {
     /** Closes the index; no other thread may be using it. Buffered keys are discarded, since replay restores them. */
     @Override
     public void close() {
+        endMerge();
+        retireReplaced();
         KeyView last = change(current -> KeyView.EMPTY);
         last.runs().forEach(KeyRun::release);
         last.buffers().forEach(used -> used.buffer().close());

@@ -39,21 +39,42 @@ final class KeyMerger {
         return List.of();
     }
 
-    /**
-     * Writes the merged run, dropping entries before {@code startPosition}.
-     *
-     * @throws CorruptIndexException if a run is corrupt
-     */
-    KeyRun merge(List<KeyRun> runs, long startPosition) throws IOException {
-        Source[] sources = new Source[runs.size()];
-        for (int i = 0; i < sources.length; i++) {
-            sources[i] = new Source(runs.get(i));
+    /** Begins a merge that drops the entries before {@code startPosition}. */
+    Merge begin(List<KeyRun> runs, long startPosition) throws IOException {
+        return new Merge(runs, startPosition);
+    }
+
+    /** A merge in progress. It is written in steps, because a large one takes seconds. */
+    final class Merge implements AutoCloseable {
+        private final List<KeyRun> runs;
+        private final long startPosition;
+        private final Source[] sources;
+        private final KeyRunWriter writer;
+
+        private Merge(List<KeyRun> runs, long startPosition) throws IOException {
+            this.runs = runs;
+            this.startPosition = startPosition;
+            sources = new Source[runs.size()];
+            for (int i = 0; i < sources.length; i++) {
+                sources[i] = new Source(runs.get(i));
+            }
+            writer = new KeyRunWriter(directory, UNFINISHED_NAME);
         }
-        try (KeyRunWriter writer = new KeyRunWriter(directory, UNFINISHED_NAME)) {
-            Source next = smallest(sources);
-            while (next != null) {
-                next.copyTo(writer, startPosition);
-                next = smallest(sources);
+
+        List<KeyRun> runs() {
+            return runs;
+        }
+
+        /**
+         * Copies the next entries.
+         *
+         * @return the merged run after the last step, otherwise null
+         * @throws CorruptIndexException if a run is corrupt
+         */
+        @Nullable
+        KeyRun step() throws IOException {
+            if (copyStep()) {
+                return null;
             }
             KeyRunSpan first = runs.get(0).span();
             return writer.finish(
@@ -61,6 +82,23 @@ final class KeyMerger {
                     first.firstPosition(),
                     runs.get(runs.size() - 1).span().lastPosition(),
                     first.positionBefore());
+        }
+
+        /** Returns whether entries may be left. */
+        private boolean copyStep() throws IOException {
+            for (int i = 0; i < KeyIndex.MERGE_STEP_KEYS; i++) {
+                Source next = smallest(sources);
+                if (next == null) {
+                    return false;
+                }
+                next.copyTo(writer, startPosition);
+            }
+            return true;
+        }
+
+        @Override
+        public void close() throws IOException {
+            writer.close();
         }
     }
 

@@ -134,6 +134,65 @@ class KeyIndexTest {
         assertThat(runFiles()).hasSize(index.runCount());
     }
 
+    @Test
+    void aLargeMergeTakesStepsBetweenWhichKeysAreAddedAndFound() throws IOException {
+        long end = beginLargeMerge();
+        append(end, KEY);
+        index.seal();
+        index.writeRuns();
+
+        while (index.isMerging()) {
+            assertThat(find(10)).containsExactly(end, 1L);
+            assertThat(index.mergeRuns(end)).isTrue();
+        }
+
+        assertThat(find(10)).containsExactly(end, 1L);
+        assertThat(runFiles()).hasSize(2);
+    }
+
+    @Test
+    void aMergeEndsWhenRetentionDeletesOneOfItsRuns() throws IOException {
+        long end = beginLargeMerge();
+        log.bounds.startPosition = KeyIndex.MERGE_STEP_KEYS / 4 + 1;
+        index.deleteOldRuns();
+        assertThat(index.isMerging()).isFalse();
+
+        append(end, KEY);
+        index.seal();
+        index.writeRuns();
+        while (index.mergeRuns(Long.MAX_VALUE)) {
+            assertThat(find(10)).containsExactly(end);
+        }
+        assertThat(runFiles()).hasSize(1);
+    }
+
+    @Test
+    void aMergeThatARestartInterruptsBeginsAgain() throws IOException {
+        long end = beginLargeMerge();
+        index.close();
+        open();
+
+        while (index.mergeRuns(end)) {
+            assertThat(find(10)).containsExactly(1L);
+        }
+        assertThat(runFiles()).hasSize(1);
+    }
+
+    /** Returns the next position. */
+    private long beginLargeMerge() throws IOException {
+        int runKeys = KeyIndex.MERGE_STEP_KEYS / 4;
+        index.close();
+        index = KeyIndex.open(log.directory, log.bounds, runKeys);
+        long end = 1 + (long) KeyMerger.FAN_IN * runKeys;
+        append(1, KEY);
+        appendOthers(2, end);
+        index.seal();
+        index.writeRuns();
+        assertThat(index.mergeRuns(end)).isTrue();
+        assertThat(index.isMerging()).isTrue();
+        return end;
+    }
+
     private List<String> runFiles() throws IOException {
         return log.directory.list().stream().filter(KeyRunSpan::isFileName).toList();
     }

@@ -1,9 +1,9 @@
 package io.ternmq.protocol.remoting;
 
-import java.util.Objects;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
