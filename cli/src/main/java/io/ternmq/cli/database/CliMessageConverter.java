@@ -26,6 +26,9 @@ final class CliMessageConverter {
         senderHeaders.tag().ifPresent(tag -> properties.put(PropertyNames.TAGS, tag));
         senderHeaders.orderingGroup().ifPresent(group -> properties.put(PropertyNames.SHARDING_KEY, group));
         senderHeaders.lane().ifPresent(lane -> properties.put(PropertyNames.LANE, lane));
+        if (senderHeaders.priority() > 0) {
+            properties.put(PropertyNames.PRIORITY, Integer.toString(senderHeaders.priority()));
+        }
         return new MessageDetails(
                 message.partition().topic(),
                 message.partition().id(),

@@ -8,6 +8,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +64,9 @@ class DatabaseCommandsTest {
             tern.succeed("pub urgent --priority 2 --id order-42 --body hello");
             assertThat(tern.out()).matches("sent order-42 to urgent/.*/2 at offset 0\n");
         }
+        tern.succeed("list urgent --json");
+        assertThat(tern.json().object("properties").text(PropertyNames.PRIORITY, ""))
+                .isEqualTo("2");
         tern.misuse("pub urgent --priority -1 --body hello");
         tern.misuse("pub urgent --id order-42 --body hello --count 2");
         tern.misuse("pub urgent --id order-42");
