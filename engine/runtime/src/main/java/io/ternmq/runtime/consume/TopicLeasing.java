@@ -90,7 +90,10 @@ final class TopicLeasing implements TopicConsumption {
         this.plan = plan;
         this.topic = topic;
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
-        this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work());
+        // Only a remote engine has such large receives, and its clock is never a manual one.
+        boolean isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
+        this.workers = new Workers<>(
+                executor, plan.concurrency(), engine::nanoTime, new Work(), isBulk ? engine::schedule : null);
         this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : member.receiveMax();
         // room for two receives in flight and one being handled
         int adaptiveMax = plan.ordered() ? 0 : Math.max(PrefetchBudget.ADAPTIVE_MAX, 3 * receiveMax);

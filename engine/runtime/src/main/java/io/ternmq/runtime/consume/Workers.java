@@ -1,19 +1,26 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.ClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs work items in FIFO order with bounded concurrency. Thread-safe.
  *
  * <p>A worker runs until the queue is empty, and starts another worker if it finds several items queued. Fast items
  * thus share one thread wake-up, while slow items soon occupy all workers.
+ *
+ * <p>While items take under a microsecond, waking and contention cost more than further workers gain. With a timer, at
+ * most two workers then run. If items become slow, the others start within {@link #FAST_PERIOD}.
  *
  * <p>To be fair to other users of the executor, a worker periodically yields: it ends its turn and resubmits itself to
  * the executor. A worker also yields immediately after an interrupt, so that the interrupt does not affect the next
@@ -33,12 +40,22 @@ final class Workers<P> {
      */
     private static final int CLOCK_EVERY = 8;
 
+    /** How long one turn of fast items limits the number of workers. */
+    static final Duration FAST_PERIOD = Duration.ofMillis(5);
+
+    private static final int FAST_WORKERS_MAX = 2;
+    private static final int FAST_ITEMS_MIN = 256;
+    private static final long FAST_ITEM_NS = 1_000;
+
     private final Executor executor;
     private final int countMax;
     private final LongSupplier nanoClock;
     private final Work<P> work;
     private final RunQueue<P> queue = new RunQueue<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final @Nullable BiConsumer<Duration, Runnable> timer;
+    private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+    private volatile long fastUntilNs;
 
     interface Work<P> {
 
@@ -50,6 +67,18 @@ final class Workers<P> {
     }
 
     Workers(Executor executor, int countMax, LongSupplier nanoClock, Work<P> work) {
+        this(executor, countMax, nanoClock, work, null);
+    }
+
+    /** @param timer schedules a task in real time; null to start workers however fast the items are */
+    Workers(
+            Executor executor,
+            int countMax,
+            LongSupplier nanoClock,
+            Work<P> work,
+            @Nullable BiConsumer<Duration, Runnable> timer) {
+        this.timer = timer;
+        this.fastUntilNs = timer == null ? 0 : nanoClock.getAsLong();
         this.executor = executor;
         this.countMax = countMax;
         this.nanoClock = nanoClock;
@@ -75,13 +104,41 @@ final class Workers<P> {
     }
 
     private void wakeOne() {
-        if (queue.isEmpty() || !tryAcquireSlot()) {
+        if (queue.isEmpty() || postponeWake() || !tryAcquireSlot()) {
             return;
         }
         try {
             start(this::runWorker);
         } catch (RejectedExecutionException e) {
             exit(e);
+        }
+    }
+
+    /** Returns whether enough workers run for fast items, in which case the question is asked again later. */
+    private boolean postponeWake() {
+        if (timer == null || count.get() < FAST_WORKERS_MAX || nanoClock.getAsLong() - fastUntilNs >= 0) {
+            return false;
+        }
+        if (isWakeScheduled.compareAndSet(false, true)) {
+            try {
+                timer.accept(FAST_PERIOD, () -> {
+                    isWakeScheduled.set(false);
+                    wakeOne();
+                });
+            } catch (ClosedException closed) {
+                isWakeScheduled.set(false);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void notePace(int done, long startNs) {
+        if (timer != null && done >= FAST_ITEMS_MIN) {
+            long nowNs = nanoClock.getAsLong();
+            if (nowNs - startNs < done * FAST_ITEM_NS) {
+                fastUntilNs = nowNs + FAST_PERIOD.toNanos();
+            }
         }
     }
 
@@ -141,6 +198,7 @@ final class Workers<P> {
             done++;
             boolean interrupted = Thread.interrupted();
             if ((interrupted || isTurnOver(done, startNs)) && !queue.isEmpty()) {
+                notePace(done, startNs);
                 if (tryYield(interrupted)) {
                     return true;
                 }
@@ -148,6 +206,7 @@ final class Workers<P> {
                 done = 0;
             }
         }
+        notePace(done, startNs);
         return false;
     }
 

@@ -76,6 +76,47 @@ class WorkersTest {
     }
 
     @Test
+    void fastItemsGetTwoWorkersAndTheOthersStartSoonAfterTheyStall() {
+        Queue<Runnable> timers = new ArrayDeque<>();
+        Workers<Integer> workers = new Workers<>(
+                threads::add,
+                4,
+                () -> nowNs,
+                new Workers.Work<>() {
+                    @Override
+                    public void run(Integer piece) {
+                        done.add(piece);
+                    }
+
+                    @Override
+                    public void onRejected(List<Integer> pieces, RejectedExecutionException cause) {
+                        refused.addAll(pieces);
+                    }
+                },
+                (delay, task) -> timers.add(task));
+        workers.add(upTo(300));
+        while (!threads.isEmpty()) {
+            threads.remove().run();
+        }
+
+        for (int i = 0; i < 4; i++) {
+            workers.add(upTo(10));
+        }
+        assertThat(threads).hasSize(2);
+        assertThat(timers).hasSize(1);
+
+        timers.remove().run();
+        assertThat(threads).as("the last fast turn is still recent").hasSize(2);
+
+        nowNs += Workers.FAST_PERIOD.toNanos();
+        timers.remove().run();
+        assertThat(threads).hasSize(3);
+        workers.add(upTo(10));
+        assertThat(threads).hasSize(4);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
     void aWorkerLetsOthersHaveTheThreadAfterATurn() {
         Workers<Integer> workers = workers(threads::add, 1, done::add);
         workers.add(upTo(Workers.TURN_MAX + 1));
