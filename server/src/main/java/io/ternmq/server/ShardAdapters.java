@@ -44,22 +44,19 @@ final class ShardAdapters implements AutoCloseable {
         this.plan = plan;
         this.sharedPorts = sharedPorts;
         this.remoting = RemotingServer.open(
-                plan.remoting(),
-                runtime.services().messaging(),
-                runtime.services().admin(),
-                sharedPorts == null ? runtime.loops() : sharedPorts);
+                plan.remoting(), runtime.node(), sharedPorts == null ? runtime.loops() : sharedPorts);
     }
 
     /** Serves the shard until {@link #resign}, which is also needed if this method throws. */
     void serve(LocalShard shard) {
         Messaging messaging = runtime.services().messaging();
         Tunnels tunnels = shard.service(Tunnels.class);
-        remoting.serve(shard);
+        remoting.serve(messaging.on(shard), runtime.services().admin().on(shard));
         tunnels.listen(RemotingGateway.PROTOCOL, remoting::adopt);
         if (plan.config().get(ServerSetting.GRPC_ENABLED)) {
             GrpcServer server = Objects.requireNonNullElseGet(grpc, this::newGrpc);
             grpc = server;
-            server.serve(messaging, shard);
+            server.serve(messaging, messaging.on(shard));
             tunnels.listen(GrpcGateway.PROTOCOL, server::adopt);
         }
         if (plan.config().get(ServerSetting.MQTT_ENABLED)) {

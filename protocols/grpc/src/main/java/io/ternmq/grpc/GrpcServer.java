@@ -20,10 +20,10 @@ import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
-import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Rate;
@@ -135,8 +135,8 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
-    public void serve(Messaging messaging, LocalShard shard) {
-        serve(new MessagingMethods().define(settings, messaging, messaging.on(shard), inbound));
+    public void serve(Messaging messaging, ShardMessaging shard) {
+        serve(new MessagingMethods().define(settings, messaging, shard, inbound));
     }
 
     /**
@@ -246,8 +246,8 @@ public final class GrpcServer implements AutoCloseable {
         GrpcConnection connection =
                 new GrpcConnection(channel, loop, throttles, memory.newShare(), node.authentication());
         connections.put(connection, true);
-        throttles.setSendRate(
-                sendRate, node.clock().time()); // in case the rate changed before the connection was registered
+        // in case the rate changed before the connection was registered
+        throttles.setSendRate(sendRate, node.clock().time());
         boolean isCharged = node.memory().chargeConnection(CONNECTION_BYTES) == null;
         if (!isCharged) {
             connection.close();

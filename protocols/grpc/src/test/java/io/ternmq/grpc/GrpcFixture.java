@@ -113,7 +113,8 @@ final class GrpcFixture implements AutoCloseable {
                 broker,
                 ShardIdentity.of("", settings.brokerName(), settings.advertisedHost(), settings.port(), creation));
         server = new GrpcServer(settings, node, loops);
-        server.serve(new Messaging(node), node.router().metadata().local());
+        var messaging = new Messaging(node);
+        server.serve(messaging, messaging.on(node.router().metadata().local()));
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);
     }

@@ -3,11 +3,10 @@ package io.ternmq.remoting;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.ShardPortAdmin;
 import io.ternmq.node.gateway.ShardDialer;
-import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
@@ -43,8 +42,7 @@ public final class RemotingServer implements AutoCloseable {
     private static final int FREE_PORT_TRIES = 20;
 
     private final RemotingSettings settings;
-    private final Messaging messaging;
-    private final NodeAdmin admin;
+    private final Node node;
     private final EventLoops loops;
     private final AdmissionControl admissionControl;
     private final RateLimitedLog warnings;
@@ -55,12 +53,11 @@ public final class RemotingServer implements AutoCloseable {
     /** All that belongs to the current leadership; empty while there is none. */
     private volatile Map<EventLoop, LoopContext> contexts = Map.of();
 
-    private RemotingServer(RemotingSettings settings, Messaging messaging, NodeAdmin admin, EventLoops loops) {
-        Node node = messaging.node();
+    private RemotingServer(RemotingSettings settings, Node node, EventLoops loops) {
+
         var log = new RateLimitedLog(LOG, node::timeMs);
         this.settings = settings;
-        this.messaging = messaging;
-        this.admin = admin;
+        this.node = node;
         this.loops = loops;
         this.admissionControl = new AdmissionControl(settings.limits(), node.memory());
         this.warnings = log;
@@ -72,10 +69,9 @@ public final class RemotingServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use or the address is not local
      */
-    public static RemotingServer open(
-            RemotingSettings settings, Messaging messaging, NodeAdmin admin, EventLoops loops) {
+    public static RemotingServer open(RemotingSettings settings, Node node, EventLoops loops) {
         for (int tries = 1; ; tries++) {
-            var server = new RemotingServer(settings, messaging, admin, loops);
+            var server = new RemotingServer(settings, node, loops);
             try {
                 server.bindAll();
                 return server;
@@ -131,17 +127,15 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /** Serves the shard until {@link #resign}. */
-    public void serve(LocalShard shard) {
-        var context = new RemotingContext(messaging.on(shard));
-        var exchanges = new AdminExchanges(admin.on(shard));
+    public void serve(ShardMessaging shard, ShardPortAdmin admin) {
+        var context = new RemotingContext(shard);
+        var exchanges = new AdminExchanges(admin);
         var names = new NameCache();
         Map<EventLoop, LoopContext> created = new HashMap<>();
         for (EventLoop loop : loops.loops()) {
-            var dispatcher = new Dispatcher(
-                    RequestTable.forLoop(context, exchanges, names),
-                    messaging.node().authentication(),
-                    warnings);
-            created.put(loop, new LoopContext(loop, admissionControl, dispatcher, context.messaging()));
+            var dispatcher =
+                    new Dispatcher(RequestTable.forLoop(context, exchanges, names), node.authentication(), warnings);
+            created.put(loop, new LoopContext(loop, admissionControl, dispatcher, shard));
         }
         contexts = created;
         listeners.forEach(listener -> listener.config().setAutoRead(true));

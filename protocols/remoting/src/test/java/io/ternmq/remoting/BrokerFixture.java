@@ -97,7 +97,7 @@ final class BrokerFixture implements AutoCloseable {
         var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, settings.brokerName())));
         node = new Node(router, broker.authentication(), broker.memory(), broker.readers(), clock);
         admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
-        server = RemotingServer.open(settings, new Messaging(node), admin, loops);
+        server = RemotingServer.open(settings, node, loops);
         LocalShard local = node.lead(
                 0,
                 broker,
@@ -107,7 +107,7 @@ final class BrokerFixture implements AutoCloseable {
                         settings.advertisedHost(),
                         server.brokerPort(),
                         creation));
-        server.serve(local);
+        server.serve(new Messaging(node).on(local), admin.on(local));
     }
 
     private static LogDirectory open(Path folder) {
