@@ -14,7 +14,8 @@ import java.util.Map;
  * @param attempts the total number of attempts before a message is dead-lettered, unless the consumer's {@link Retry}
  *     sets a number
  * @param retryDelays the back-off before the second attempt, the third and so on, for consumers that have no
- *     {@link Retry} because they do not use this API; the last delay repeats; empty for those of {@link Retry#classic}
+ *     {@link Retry} because they do not use this API; the last delay repeats; empty to use the delays of
+ *     {@link Retry#classic}
  * @param attributes further settings by name
  */
 public record GroupSettings(

@@ -19,7 +19,8 @@ public record Partition(String topic, String broker, int id) implements Comparab
         return byBroker != 0 ? byBroker : Integer.compare(id, other.id);
     }
 
-    // Written out, because the generated methods make every map lookup slow to compile, and clients do many.
+    // equals and hashCode are hand-written: with a record's generated ones, the JIT is slow to compile each of the
+    // clients' many map lookups.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other

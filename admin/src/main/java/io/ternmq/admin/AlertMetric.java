@@ -16,7 +16,7 @@ public enum AlertMetric {
     DAMAGE(0),
     /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
     RATE_DROP(80),
-    /** How much of its retention time or size a group's oldest unconsumed message has used up, in percent. */
+    /** How close a group's oldest unconsumed message is to deletion, in percent of the retention time or size. */
     EXPIRING(80),
     /** 1 if a schedule failed to send its latest message. */
     FAILED_SCHEDULE(0),

@@ -44,7 +44,7 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     Entries readLog(long pin, long position, int bytesMax);
 
-    /** Reads a part of the checkpoint of the {@link Base} with this position. */
+    /** Reads a chunk of a checkpoint. {@code position} identifies the checkpoint's {@link Base}. */
     @Requires(Role.ADMIN)
     byte[] readCheckpoint(long pin, long position, long offset);
 
@@ -119,7 +119,7 @@ public interface BackupAdmin {
     record Extent(long begin, long end) {}
 
     /**
-     * A state from which a log can be replayed: a checkpoint, or with position 0 the empty state.
+     * A starting point for replaying a log: a checkpoint, or the empty state if the position is 0.
      *
      * @param startPosition the first log position that a replay needs
      * @param timeMs the earliest time that it can restore

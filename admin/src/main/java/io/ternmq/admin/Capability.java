@@ -6,11 +6,14 @@ package io.ternmq.admin;
  */
 public enum Capability {
     /**
-     * All settings of topics and groups. Without it, there are no permissions, compaction, rate limits, retry delays or
-     * restrictions on broadcasting.
+     * Support for all topic and group settings. An engine without it has no permissions, compaction, rate limits, retry
+     * delays or restrictions on broadcasting.
      */
     SETTINGS,
-    /** The addresses of clients, and requests to them. Every engine lists the names of consumers. */
+    /**
+     * Listing the addresses of clients, and sending requests to clients. Consumer names are listed even without this
+     * capability.
+     */
     MEMBERS,
     IN_FLIGHT,
     TRACES,

@@ -47,11 +47,11 @@ public interface DeadLetterAdmin {
             parameters = {"subject", "id", "*"})
     DeadLetter retry(@Name String group, String id, MessageAdmin.Edit edit);
 
-    /** Like {@link #startRedrive}, but retries. */
+    /** Like {@link #startRedrive}, but delivers the dead letters to their own group only. */
     @Audited("dlq retry")
     JobAdmin.Job startRetry(@Name String group, Redrive options);
 
-    /** Like {@link #redriveAt}, but retries. */
+    /** Like {@link #redriveAt}, but delivers the dead letters to their own group only. */
     @Audited(
             value = "dlq retry",
             parameters = {"subject", "offsets"})
@@ -147,7 +147,7 @@ public interface DeadLetterAdmin {
             }
         }
 
-        /** Short enough for the audit log. */
+        /** Summarizes the offsets as a count and a range, to keep the audit log entry short. */
         @Override
         public String toString() {
             return offsets.size() == 1

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The metrics of one shard.
  *
- * @param processFamilies the metrics of that process, which are the same for all its shards
+ * @param processFamilies the metrics of the process that hosts the shard; the same for all shards of that process
  */
 public record MetricsSnapshot(String broker, String process, List<Family> families, List<Family> processFamilies) {
     public enum Type {

@@ -19,7 +19,10 @@ public final class NameEscaping {
     private static final String PUNCTUATION = ".:@#+";
     private static final HexFormat ESCAPES = HexFormat.of().withPrefix("%").withUpperCase();
 
-    /** Matches the escape sequences of one character, or a prefix whose last percent sign does not start an escape. */
+    /**
+     * Matches one percent-encoded character. Also matches {@code %RETRY%} and {@code %DLQ%}, so that their closing
+     * percent sign is not mistaken for the start of an escape.
+     */
     private static final Pattern ESCAPED =
             Pattern.compile("%RETRY%|%DLQ%|(%[0-7][0-9A-F]|%[C-F][0-9A-F](?:%[89AB][0-9A-F]){1,3})");
 
@@ -61,7 +64,7 @@ public final class NameEscaping {
     }
 
     /**
-     * @param kind begins the error message
+     * @param kind what is being named, such as "topic"; the error message starts with it
      * @return an error message, or null if the name is valid
      */
     public static @Nullable String problem(String kind, String stored, int charsMax) {

@@ -46,7 +46,7 @@ public record NodeReport(
     public record Listener(String advertisedHost, int port, boolean isRemotelyReachable) {}
 
     /**
-     * The certificate of a setting's file that expires first.
+     * The first certificate to expire, among those in the file that a setting names.
      *
      * @param notAfter null if the file cannot be read
      * @param description the certificate's subject, or why the file cannot be read

@@ -130,8 +130,8 @@ public interface OffsetAdmin {
         /** Available for redelivery. */
         READY,
         /**
-         * The lease is about to be closed, either together with preceding messages that have the same ordering key, or
-         * because the message becomes a dead letter.
+         * The lease is about to be closed. Either the message is being dead-lettered, or its lease closes together with
+         * those of earlier messages that have the same ordering key.
          */
         ENDING
     }

@@ -23,7 +23,7 @@ public record Reading(
     /**
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message
-     * @param retentionPercent how much of its retention the message that will expire first has used up
+     * @param retentionPercent how close the first message to expire is to deletion, in percent of its retention
      * @param expiringTopic the topic of that message; null from an older version
      * @param members the number of connected consumers
      */

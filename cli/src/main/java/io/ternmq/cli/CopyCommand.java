@@ -59,7 +59,7 @@ final class CopyCommand extends LeafCommand {
     private static final long IDLE_NS = 200_000_000;
     private static final long RETRY_NS = 1_000_000_000;
     private static final long FIND_TOPICS_NS = 5_000_000_000L;
-    /** The interval of progress lines without a terminal. */
+    /** How often a progress line is printed when there is no terminal. */
     private static final long LOG_NS = 10_000_000_000L;
 
     private static final String FILE = "file:";

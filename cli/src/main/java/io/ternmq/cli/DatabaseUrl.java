@@ -39,7 +39,8 @@ public final class DatabaseUrl {
     /** @throws UsageException if no driver is installed; the message has the command that fetches one */
     public static void requireDriver(String url) {
         try {
-            // PostgreSQL's driver logs a malformed URL with its password, so checking the rest is left to the engine.
+            // Look up PostgreSQL's driver with a dummy URL, because it would log a malformed URL with its password. The
+            // engine validates the real URL.
             var unused = DriverManager.getDriver(url.startsWith(POSTGRES) ? POSTGRES + "//host/database" : url);
         } catch (SQLException missing) {
             String kind = url.split(":", 3)[1];

@@ -37,7 +37,10 @@ import picocli.CommandLine.Option;
             "  tern doctor --data /var/lib/ternmq --config /etc/ternmq/ternmq.properties"
         })
 final class DoctorCommand extends QueueCommand {
-    /** An inspection may be forwarded twice, and waits for a disk that may be the problem. */
+    /**
+     * The time added to the request timeout, because a request to inspect a node may be forwarded twice, and the
+     * node's disk may be slow.
+     */
     private static final Duration INSPECTION_TIME = Duration.ofSeconds(25);
 
     private final List<Finding> findings = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /** A line of {@code tern sub --json}, {@code tern list --json} or a JSON Lines export, as a message to send again. */
 final class ExportedMessage {
-    /** Allows for the largest body with every byte escaped to two, plus the properties. */
+    /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
     static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
 
     /** The system properties that a sender sets. The others describe an earlier delivery. */

@@ -48,7 +48,8 @@ final class GomqctlWords {
         } else {
             translated.addAll(arguments);
         }
-        // GoMQ's defaults (QoS 0, not retained) do not need MQTT, which may be disabled on a server without users.
+        // Use MQTT only if the arguments need it, because it may be disabled on a server without users. GoMQ's defaults
+        // (QoS 0, not retained) do not need it.
         boolean retains = retain != null && !retain.equals("0");
         if (!command.equals("list")
                 && (retains || (qos != null && !qos.equals("0")) || (topic != null && topic.contains("/")))) {

@@ -13,7 +13,9 @@ public final class BackupWait {
 
     private BackupWait() {}
 
-    /** @throws AdminException if the backup fails or the thread is interrupted; an interrupt does not stop it */
+    /**
+     * @throws AdminException if the backup fails or the thread is interrupted; an interrupt does not stop the backup
+     */
     public static BackupSummary run(BackupAdmin backups, Consumer<BackupProgress> progress) {
         BackupStatus status = backups.start();
         BackupSummary before = status.last();

@@ -3,12 +3,15 @@ package io.ternmq.admin.common;
 import io.ternmq.admin.MessageView;
 import java.util.Map;
 
-/** Bounds the heap that a list of messages takes. Its first message may exceed the limits. Not thread-safe. */
+/**
+ * Limits the heap memory used by one page of messages. The first message always fits, whatever its size. Not
+ * thread-safe.
+ */
 public final class PageSize {
-    /** The limit on the bodies, and separately on the properties. */
+    /** The limit on the total size of a page's bodies. The same limit applies separately to its properties. */
     private static final int BYTES_MAX = 4 * 1024 * 1024;
 
-    /** The heap of a map entry and two strings, which is much larger than a short property's text. */
+    /** The heap overhead per property: a map entry and two strings. It far exceeds the text of a short property. */
     private static final int PROPERTY_OVERHEAD_BYTES = 128;
 
     private long bodyBytes;

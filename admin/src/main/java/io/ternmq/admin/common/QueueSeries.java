@@ -83,7 +83,7 @@ public final class QueueSeries {
     }
 
     /**
-     * Adds the messages that are held back.
+     * Adds the metrics for delayed messages, pending transactions and dead letters.
      *
      * @param timed delayed messages by topic
      * @param undecided pending transactional messages

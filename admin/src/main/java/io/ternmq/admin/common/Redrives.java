@@ -75,8 +75,8 @@ public abstract class Redrives implements DeadLetterAdmin {
     protected abstract Summary summary(String group);
 
     /**
-     * Returns a source of the offsets that are not marked as redriven, in ascending order and followed by -1. It covers only
-     * the dead letters that exist now, because later ones may be resent ones that failed again.
+     * Returns a supplier of the offsets that are not marked as redriven, in ascending order; it returns -1 at the end.
+     * It covers only the dead letters that exist now, because a later one may be a resent message that failed again.
      */
     protected abstract LongSupplier unmarkedOffsets(String group);
 
@@ -135,7 +135,7 @@ public abstract class Redrives implements DeadLetterAdmin {
                 if (outcomes.isEmpty()) {
                     throw failure;
                 }
-                break; // the outcomes so far must reach the caller, whose next batch starts at this offset
+                break; // return the outcomes so far; the caller's next batch starts at this offset
             }
             outcomes.add(new JobAdmin.StepOutcome(Long.toString(offset), problem, null));
             if (clockMs.getAsLong() >= deadlineMs) {

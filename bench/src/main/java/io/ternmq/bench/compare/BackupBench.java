@@ -25,8 +25,8 @@ public final class BackupBench {
     private static final double COST_MAX = 0.2;
 
     /**
-     * How much a second backup may copy beyond the log's growth: checkpoints, and messages sent before the first backup
-     * began.
+     * The bytes that the second backup may copy in addition to the log's growth. This allows for checkpoints, and for
+     * messages sent before the first backup began.
      */
     private static final double EXTRA_BYTES_MAX = 16e6;
 

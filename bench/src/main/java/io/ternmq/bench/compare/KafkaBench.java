@@ -67,7 +67,7 @@ public final class KafkaBench {
         var cluster = new TernMqCluster(tern, work, 1);
         String nodes = " --address tern://" + cluster.address().replace(';', ',');
         String paced = "--rate 100000 --warmup " + messages / 4 * 3;
-        // Three JVMs take longer than one to compile their hot code.
+        // A cluster gets a longer warm-up, because three JVMs take longer than one to compile their hot code.
         String replicated = SENDS + " --warmup " + messages;
         for (int run = 0; run < runs; run++) {
             measure("kafka", () -> kafka.start(Flush.ASYNC), "", messages);

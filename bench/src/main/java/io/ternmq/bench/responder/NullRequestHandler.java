@@ -91,7 +91,7 @@ final class NullRequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
         int queueId = (int) header.number("queueId");
         long offset = header.number("queueOffset");
         String topic = header.text("topic");
-        // Every consumer also pulls its group's retry topic.
+        // Every consumer also pulls its group's retry topic, which is always empty here.
         long end = topic.startsWith(RETRY_PREFIX) ? 0 : queues.count(queueId);
         int count = (int) Math.min(header.number("maxMsgNums"), end - offset);
         if (count > 0) {
@@ -128,7 +128,7 @@ final class NullRequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
         write(context, nullResponses.response(context.alloc(), code, fields, opaque, body));
     }
 
-    /** A disconnected client needs no response. */
+    /** Writes a frame without checking the result, because a disconnected client needs no response. */
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void write(ChannelHandlerContext context, ByteBuf frame) {
         context.write(frame, context.voidPromise());

@@ -67,10 +67,10 @@ final class KafkaThroughputClient implements ThroughputClient {
         }
     }
 
-    /** Without a group, so that no rebalance is measured. */
+    /** Reads without a consumer group, so that the measurement includes no rebalance. */
     @Override
     public void readByOffset(String topic, int count) {
-        // With a large backlog, the last fetch would otherwise delay the close.
+        // fetch.max.wait.ms is short because, with a large backlog, the last fetch would otherwise delay close().
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of(SERVERS, address, "auto.offset.reset", "earliest", "fetch.max.wait.ms", "10"),
                 new ByteArrayDeserializer(),

@@ -63,7 +63,8 @@ public final class ThroughputLoad {
     public int run() throws InterruptedException, ExecutionException {
         try (ThroughputClient client =
                 isKafka ? new KafkaThroughputClient(address) : new TernThroughputClient(address, inFlightMax)) {
-            // The end of the first round invalidates compiled code, and compiling it again would show in the p99.
+            // Latency runs warm up twice: the JVM deoptimizes code when the first round ends, and recompiling it during
+            // the measurement would raise the p99.
             int rounds = rate > 0 ? 2 : 1;
             for (int i = 0; i < rounds; i++) {
                 JsonLine unused = round(client, warmUpMessages / rounds);
@@ -127,7 +128,8 @@ public final class ThroughputLoad {
             }
             long dueNs = startNs + TimeUnit.SECONDS.toNanos(i) / rate;
             for (long earlyNs = dueNs - System.nanoTime(); earlyNs > 0; earlyNs = dueNs - System.nanoTime()) {
-                // Shorter sleeps cost a virtual machine more than the sends do. The wait counts as latency.
+                // Sleep at least 1 ms: on a virtual machine, shorter sleeps cost more than the sends. Oversleeping
+                // counts as latency.
                 LockSupport.parkNanos(Math.max(earlyNs, TimeUnit.MILLISECONDS.toNanos(1)));
             }
             client.send(topic, body, failed -> {

@@ -72,7 +72,7 @@ public final class CliConsumer implements QueueAccess.Member {
     /** @param startAt the start position in queues without a committed offset */
     public record Subscription(String group, String topic, Filter filter, StartAt startAt) {
 
-        /** Adds the group's retry topic, which every member also reads. */
+        /** Returns the options for joining the group. They subscribe to the topic and to the group's retry topic. */
         private MemberOptions memberOptions() {
             Map<String, Filter> topics = Map.of(topic, filter, RETRY_PREFIX + group, Filter.all());
             return new MemberOptions(group, MemberOptions.Mode.PARTITIONED, topics, false, Optional.empty(), startAt);

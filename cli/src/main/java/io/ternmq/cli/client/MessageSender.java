@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class MessageSender {
 
     private static final String GROUP = "TERN_CLI";
-    /** The command line sends bodies unchanged. */
+    /** A compression threshold that no body reaches, because the command line sends bodies unchanged. */
     private static final int NEVER_COMPRESSED = Integer.MAX_VALUE;
 
     private final CliConnection connection;
@@ -89,7 +89,7 @@ public final class MessageSender {
     }
 
     /**
-     * A message that is being resent gets the queue that the Java API would choose, which preserves its key's order.
+     * Chooses the queue for a resent message as the Java API would, so that messages with the same key stay in order.
      */
     private Partition queueOf(Map<String, String> properties) {
         StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);

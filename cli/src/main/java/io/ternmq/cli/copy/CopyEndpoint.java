@@ -59,7 +59,10 @@ public final class CopyEndpoint {
         return send;
     }
 
-    /** Waits until all sends have succeeded or failed. Until then, a message that is missing may still be stored. */
+    /**
+     * Waits until all sends have succeeded or failed. Until then, a message that a read does not find may still be in
+     * flight.
+     */
     void awaitSends() {
         Object unused = await(sendsEnded);
     }

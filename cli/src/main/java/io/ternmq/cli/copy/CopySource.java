@@ -21,11 +21,12 @@ public interface CopySource {
     List<SourceGroup> groups();
 
     /**
-     * Visits each delayed message at least once. Any that is not visited has been delivered to its partition by then.
+     * Visits each pending delayed message at least once. A message is missed only if it is delivered to its partition
+     * before this method returns.
      */
     void forEachDelayed(Consumer<Delayed> action);
 
-    /** Returns the offsets in a range whose dead letters were retried or redriven. */
+    /** Returns the offsets of the dead letters in this range that were retried or redriven. */
     Set<Long> resolved(Partition deadLetters, long from, long to);
 
     /** Returns whether the body is still compressed, because its codec is missing. */
@@ -42,6 +43,6 @@ public interface CopySource {
      */
     record SourceGroup(String name, GroupAdmin.Change settings, Set<String> topics, boolean isBusy) {}
 
-    /** @param topic its destination; for a retry, the message's partition has the original topic */
+    /** @param topic the destination topic; for a retry, {@code message.partition()} names the original topic */
     record Delayed(String topic, long dueMs, StoredMessage message) {}
 }

@@ -26,7 +26,10 @@ final class DefinitionCopy {
 
     private final CopyEndpoint to;
     private final Consumer<String> notices;
-    /** By topic, the settings change to apply before the first write to it. */
+    /**
+     * For each topic, the change that clears the settings copied by an earlier run. It is applied before the first
+     * write to the topic.
+     */
     private final Map<String, TopicAdmin.Change> unsets = new HashMap<>();
 
     DefinitionCopy(CopyEndpoint to, Consumer<String> notices) {
@@ -155,7 +158,8 @@ final class DefinitionCopy {
         if (!ahead.isEmpty()) {
             to.await(to.engine().commit(group, ahead));
             if (!to.isDatabase()) {
-                // A server stores commits with up to a second's delay, but stores this change before it responds.
+                // Copying the group's offsets onto themselves makes them durable now. A server stores a plain commit up
+                // to a second later.
                 to.engine().serverAdmin().offsets().copy(group, group, null);
             }
         }

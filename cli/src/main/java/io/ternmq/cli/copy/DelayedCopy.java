@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies delayed messages and pending retries. They change while the source is in use, so they are copied only at the
- * cut-over, in rounds: {@link #beginRound} reads what the target has, and the source's messages are then offered.
+ * cut-over, in rounds: {@link #beginRound} lists the target's messages, and the {@code offer} methods then send those
+ * that it lacks.
  */
 final class DelayedCopy {
     private static final int IN_FLIGHT_MAX = 256;
@@ -37,7 +38,7 @@ final class DelayedCopy {
     /** Two timers that were stored for the same copied message, identified by their offset message ids. */
     private record Duplicate(String handle, String offsetId, String firstOffsetId) {}
 
-    /** @param topics returns the copy of a topic, or null if the topic is not copied */
+    /** @param topics looks up a {@link TopicCopy} by topic name; returns null if the topic is not being copied */
     DelayedCopy(TopicCopy.Sides sides, Function<String, @Nullable TopicCopy> topics) {
         this.sides = sides;
         this.topics = topics;
@@ -53,10 +54,11 @@ final class DelayedCopy {
         inFlightBytes = 0;
         Set<Duplicate> duplicates = list();
         if (!duplicates.isEmpty()) {
-            // a timer that is moved during a listing appears twice, but is not a duplicate
+            // list again to confirm: a timer that moves during a listing appears twice without being a duplicate
             duplicates.retainAll(list());
             duplicates.forEach(duplicate -> cancel(duplicate.handle()));
-            // on a server, duplicates share one handle: both are now cancelled, and this round resends the message
+            // Refresh the listing. On a server, duplicates share one handle, so both were cancelled and this round must
+            // resend the message.
             Set<Duplicate> unused = list();
         }
     }
@@ -82,7 +84,7 @@ final class DelayedCopy {
                 if (copy.handle == null) {
                     copy.handle = timer.handle();
                 } else if (!copy.handle.equals(timer.handle())
-                        // keep a timer that the source has already delivered, because it could not be resent
+                        // same handle: cancel only if the source still has the timer, so that it can be resent
                         || (!firstId.equals(offsetId) && copy.deliveredInSource == null)) {
                     duplicates.add(new Duplicate(timer.handle(), offsetId, firstId));
                 }
@@ -143,7 +145,7 @@ final class DelayedCopy {
     private void send(
             WaitingCopies.Copy copy, CopySource.Delayed delayed, TopicCopy topic, Map<String, String> reserved) {
         if (copy.isSent) {
-            return; // listed twice
+            return; // the source listed this message twice
         }
         copy.isSent = true;
         StoredMessage stored = delayed.message();

@@ -13,10 +13,10 @@ import java.util.List;
 /**
  * Maps a topic's source partitions to its target partitions.
  *
- * <p>The target has a multiple of the source's partitions, and its partition {@code t} gets messages only from the
- * source's partition {@code t mod count}. So every offset has an exact counterpart, and since the partitioner also takes
- * a remainder, a key's copied messages are in the partition that its new ones will go to. Partitions are merged only
- * where their number has a meaning: for priorities and dead letters.
+ * <p>If the source has {@code n} partitions, the target has a multiple of {@code n}. Target partition {@code t} gets
+ * messages only from source partition {@code t mod n}, so every offset can be translated exactly. The partitioner also
+ * uses a modulo, so a key's copied messages and its future messages share a partition. Source partitions are merged
+ * only in priority topics and dead-letter topics, where the partition number has a fixed meaning.
  *
  * @param sources sorted
  * @param targets sorted
@@ -65,7 +65,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         return switch (kind) {
             case KEYED -> {
                 Partition byKey = BY_KEY.select(message, targets);
-                // a producer may have chosen the partition itself
+                // the key may not match the source partition, if the producer chose that partition explicitly
                 yield Collections.binarySearch(targets, byKey) % sources.size() == index ? byKey : targets.get(index);
             }
             case PRIORITIES -> withPriority(source.id(), source.broker().hashCode());

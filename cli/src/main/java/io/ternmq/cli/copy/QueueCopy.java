@@ -33,7 +33,10 @@ public final class QueueCopy {
     /** For this many rounds, overdue messages are not copied, so that the source can deliver them in order. */
     private static final int PATIENT_ROUNDS = 3;
 
-    /** A shard's committed offsets show acknowledgements up to a second late. */
+    /**
+     * How long the cut-over waits before it reads a shard's committed offsets, which lag acknowledgements by up to a
+     * second.
+     */
     private static final long OFFSETS_LAG_NS = 1_500_000_000;
 
     private static final long PATIENCE_NS = 250_000_000;
@@ -81,7 +84,10 @@ public final class QueueCopy {
         return new TernSource(from);
     }
 
-    /** Finds the source's new topics, creates them in the target, and reads their existing messages there. */
+    /**
+     * Finds the source's new topics and creates them in the target. Also reads any messages that the target already has
+     * in those topics.
+     */
     public void findTopics() {
         sourceTopics = sides.source().topics();
         for (String name : selected) {
@@ -178,7 +184,7 @@ public final class QueueCopy {
             readTarget();
             boolean unused = catchUp();
             groups.forEach(group -> committed.put(group.name(), committed(group)));
-            // in this order, because a message moves from the timers to a partition
+            // copy the timers before the last catchUp, so that a message that comes due in between is not missed
             boolean lackedSome = offerDelayed(round < PATIENT_ROUNDS);
             lackedSome |= offerRetries(groups, committed);
             delayed.flush();
@@ -263,7 +269,7 @@ public final class QueueCopy {
         return lackedSome[0];
     }
 
-    /** Offers the retries that are due and not consumed. */
+    /** Copies the due, unconsumed retries that the target lacks, and returns whether there were any. */
     private boolean offerRetries(List<CopySource.SourceGroup> groups, Map<String, Map<Partition, Long>> committed) {
         boolean[] lackedSome = {false};
         for (CopySource.SourceGroup group : groups) {
@@ -352,7 +358,7 @@ public final class QueueCopy {
         TopicCopy retries = topics.get(GroupTopics.RETRIES + group);
         for (Partition partition :
                 retries == null ? List.<Partition>of() : retries.layout().targets()) {
-            // without an offset, a group that starts at the latest message would skip them
+            // without a committed offset, a group that starts at the latest message would skip the copied retries
             if (sides.to().committed(group, partition).isEmpty()) {
                 definitions.commit(
                         group, Map.of(partition, sides.to().range(partition).begin()));

@@ -48,7 +48,7 @@ final class RocketMqSource implements CopySource {
         this.connection = connection;
         JsonObject timers =
                 table(RequestCode.GET_ALL_TOPIC_CONFIG, "topicConfigTable").get(TIMER_TOPIC);
-        if (timers != null && timers.number("readQueueNums", 1) > 1) { // TernMQ's has a queue for each time slot
+        if (timers != null && timers.number("readQueueNums", 1) > 1) { // only TernMQ's timer topic has several queues
             throw new InvalidRequestException("the source is an older TernMQ (expected: this release or a later one)");
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The content of a target partition, as read back from the target. Sends are never assumed to have succeeded. */
 final class TargetPartition {
-    /** One message in this many is indexed. */
+    /** The offset index has one entry per this many messages. */
     private static final int INDEX_INTERVAL = 2_048;
 
     private final CopyEndpoint target;
@@ -30,7 +30,7 @@ final class TargetPartition {
         private long seen;
         long lastOffset = -1;
         int lastChecksum;
-        /** Counts and sums only messages that the source still has. */
+        /** This count and {@link #checksums} cover only the messages that the source still retains. */
         long count;
 
         long checksums;
@@ -67,7 +67,7 @@ final class TargetPartition {
             if (mark != null && retainedFrom.isPresent()) {
                 add(message, mark, retainedFrom.getAsLong());
             }
-            end = message.offset() + 1; // the next read may fail
+            end = message.offset() + 1; // saves the progress, in case the next read fails
         });
     }
 

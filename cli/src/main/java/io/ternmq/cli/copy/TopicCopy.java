@@ -34,7 +34,10 @@ final class TopicCopy {
     private final Runnable beforeWrite;
     private final Map<String, Cursor> cursors = new LinkedHashMap<>();
     private final Map<Partition, TargetPartition> targets = new LinkedHashMap<>();
-    /** A message's position, and the group that it is a retry for. A database stores retries in the original topic. */
+    /**
+     * Maps the position of each retry message to its group. Needed because a database stores retries in the original
+     * topic.
+     */
     private final Map<WaitingCopies.Place, String> retries = new LinkedHashMap<>();
 
     private final Set<WaitingCopies.Copy> delivered = new HashSet<>();
@@ -317,7 +320,7 @@ final class TopicCopy {
                 checksums -= target.part(cursor.partition).checksums;
             }
         }
-        // the source may have compacted what an earlier run copied
+        // the target may have more messages if compaction has since removed some from the source
         boolean isSame = (inSource == inTarget && checksums == 0) || (isCompacted && inTarget > inSource);
         return GroupTopics.isDeadLetters(topic)
                 ? new CopyCount(

@@ -70,7 +70,10 @@ final class WaitingCopies {
         return added;
     }
 
-    /** Returns whether a message of a source partition is the delivery of a delayed message that the target has. */
+    /**
+     * Returns whether this message from a source partition was already copied while it was still delayed. If so,
+     * records where the source delivered it.
+     */
     boolean claim(Partition partition, StoredMessage message) {
         for (Copy copy : byId.getOrDefault(message.id(), List.of())) {
             var place = new Place(partition, message.offset());

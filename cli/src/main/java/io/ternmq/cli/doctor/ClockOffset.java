@@ -20,7 +20,7 @@ record ClockOffset(String node, long minMs, long maxMs) {
                 report.started().toEpochMilli() - requestMs);
     }
 
-    /** Reports only a skew that the time in transit cannot explain. */
+    /** Checks the clock skew between nodes, ignoring differences that network latency could explain. */
     static Finding check(Collection<ClockOffset> offsets) {
         ClockOffset ahead = offsets.stream()
                 .max(Comparator.comparingLong(ClockOffset::minMs))

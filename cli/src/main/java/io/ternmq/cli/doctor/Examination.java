@@ -18,7 +18,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Runs the checks against a running installation. A check that fails does not keep the others from running. */
 public final class Examination {
-    /** The time that a backup may take after it is due. */
+    /** The grace period between the time a backup is due and the warning that it is overdue. */
     private static final Duration BACKUP_GRACE = Duration.ofHours(2);
 
     private final ServerAdmin admin;

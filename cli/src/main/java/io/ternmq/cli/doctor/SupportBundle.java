@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
 public final class SupportBundle {
     private final Map<String, String> files = new TreeMap<>();
 
-    /** Collects what is available, and reports the rest. */
+    /** Collects the metrics and each node's support files. Anything that cannot be fetched is reported as a finding. */
     public void collect(ServerAdmin admin, Consumer<Finding> findings) {
         attempt("", findings, () -> admin.monitor().metrics().forEach(this::add));
         if (admin.capabilities().contains(Capability.CLUSTER)) {

@@ -137,7 +137,7 @@ public final class CliMqttClient implements AutoCloseable {
         }
     }
 
-    /** Returns false if the connection is lost. The reader then reports why. */
+    /** Returns false if the connection is lost; the reader thread then reports the cause. */
     private synchronized boolean send(byte[] packet) {
         try {
             transport.out().write(packet);
@@ -240,7 +240,7 @@ public final class CliMqttClient implements AutoCloseable {
     /** Like {@link #flush}, and also waits until the server has read the messages of QoS 0. */
     public void finish() {
         flush();
-        if (hasUnconfirmed) { // An UNSUBSCRIBE has no effect here, but gets a response.
+        if (hasUnconfirmed) { // a no-op UNSUBSCRIBE: its response shows that the server has read all earlier packets
             send(new MqttBytes().number(nextPacketId()).code(0).text("#").packet(0xA2));
             Packet unused = response();
         }

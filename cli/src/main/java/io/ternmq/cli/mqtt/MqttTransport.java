@@ -30,7 +30,7 @@ record MqttTransport(InputStream in, Writer out, Closeable closer) {
 
     /**
      * @param address {@code mqtt://}, {@code ws://} or {@code wss://}
-     * @param tls null for plain text, or with {@code wss://} for the JVM's trust store
+     * @param tls if null, {@code wss://} uses the JVM's trust store and the other schemes use plain text
      */
     static MqttTransport open(URI address, @Nullable SSLContext tls, Duration timeout) throws IOException {
         return address.getScheme().equals("mqtt") ? socket(address, tls, timeout) : webSocket(address, tls, timeout);
@@ -90,7 +90,10 @@ record MqttTransport(InputStream in, Writer out, Closeable closer) {
         }
     }
 
-    /** Requests the next part only when the previous one has been read, so the queue holds at most one. */
+    /**
+     * Presents WebSocket data as a stream. It requests the next chunk only after the previous one has been read, so at
+     * most one chunk is queued.
+     */
     private static final class Frames extends InputStream implements WebSocket.Listener {
         private final BlockingQueue<Part> parts = new LinkedBlockingQueue<>();
         private Part current = new Part(ByteBuffer.allocate(0), () -> {});

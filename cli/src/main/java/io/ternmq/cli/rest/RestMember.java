@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** A group member that leases one message at a time over HTTP. Not thread-safe. */
 final class RestMember implements QueueAccess.Member {
 
-    /** Short, so that {@link #wakeUp} need not interrupt a wait. */
+    /** The maximum long-poll time. It is short, so that {@link #wakeUp} need not interrupt a poll. */
     static final Duration WAIT_MAX = Duration.ofMillis(500);
 
     /** How long the next program in a pipe may take to read a message before another member gets it. */

@@ -129,7 +129,7 @@ public final class RestQueue implements QueueAccess {
                 new RestSend(message, message.properties().getOrDefault(PropertyNames.UNIQUE_KEY, ids.next()));
     }
 
-    /** Completes before it returns, because concurrent HTTP requests could overtake each other. */
+    /** A send that blocks until its response arrives, because concurrent HTTP requests could be reordered. */
     private final class RestSend implements PreparedSend {
         private final CliMessage message;
         private final String id;

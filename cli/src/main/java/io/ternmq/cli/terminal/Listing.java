@@ -28,7 +28,7 @@ public final class Listing {
         return this;
     }
 
-    /** Leaves a column out. Call before adding rows, which still have a cell for it. */
+    /** Hides a column. Call it before adding rows. Each row must still include a cell for the hidden column. */
     public void omit(String field) {
         titles.remove(field);
     }

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 public final class Redaction {
     private static final Pattern USER_INFO = Pattern.compile("://[^/\\s]*@");
 
-    /** The secret of a webhook is its path or query. */
+    /** Matches an HTTP URL with a path or query, which is where a webhook URL carries its secret. */
     private static final Pattern HTTP_PATH = Pattern.compile("(https?://[^/?\\s]++)[/?]\\S+");
 
     private static final Pattern ASSIGNMENT =

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * edit may run on the shard thread.
  */
 public final class AccountRecords {
-    /** The maximum number of users, and separately of tokens. */
+    /** The maximum number of users. The same limit applies separately to tokens. */
     public static final int COUNT_MAX = 10_000;
 
     private final SecretKeys keys;
@@ -250,7 +250,7 @@ public final class AccountRecords {
         Account before = find(edit, name);
         boolean hasUsers = edit.get(Authentication.HAS_USERS) != null;
         if (hasUsers && (before == null || !isAdministrator(before))) {
-            return; // the search parses every user, on the shard thread
+            return; // no administrator is affected; skip the search, which parses every user on the shard thread
         }
         boolean[] found = {false};
         edit.forEach((key, text) -> found[0] = found[0]

@@ -223,7 +223,7 @@ public final class Authentication implements Authenticator {
             }
             return null;
         }
-        if (before != null && before.text.equals(text)) { // the same object as long as the user is unchanged
+        if (before != null && before.text.equals(text)) { // fast: the same String while the user is unchanged
             return before.account.enabled() ? before : null;
         }
         CachedUser now = new CachedUser(name, text, this::secret);

@@ -38,7 +38,10 @@ public final class Authorizer {
         return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.UNAUTHENTICATED;
     }
 
-    /** Returns whether the user of a stored identity was deleted, as opposed to disabled. Its name may be in use again. */
+    /**
+     * Returns whether the user of a stored identity was deleted, as opposed to disabled. Also true if a new user has
+     * since taken the name.
+     */
     public boolean isDeleted(String identity) {
         String name = Principal.nameOf(identity);
         return !restore(identity).isAuthenticated()

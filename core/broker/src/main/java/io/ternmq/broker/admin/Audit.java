@@ -16,7 +16,7 @@ final class Audit {
 
     private final ShardAccess shard;
 
-    /** @param shard with the owner's permissions */
+    /** @param shard must have the owner's permissions */
     Audit(ShardAccess shard) {
         this.shard = shard;
     }
@@ -35,7 +35,7 @@ final class Audit {
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {
-            // A separator in the key would fail the send, and leave the change unrecorded.
+            // Control characters separate properties, so one in the key would fail the send and lose the audit entry.
             properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
         shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));

@@ -42,7 +42,7 @@ public final class Backlog {
      * @param ready messages waiting for delivery
      * @param inFlight messages delivered but not acknowledged
      * @param waitingMs the age of the oldest of these messages; 0 if there is none
-     * @param retentionPercent how much of its retention the message that will expire first has used up
+     * @param retentionPercent how close the first message to expire is to deletion, in percent of its retention
      */
     public record Lag(String group, String topic, long ready, long inFlight, long waitingMs, int retentionPercent) {
         public boolean isRetry() {
@@ -159,8 +159,8 @@ public final class Backlog {
     }
 
     /**
-     * Sizes are estimated from the message at the offset. Compacted topics lose only superseded messages, so they do
-     * not count.
+     * Returns how close the message at the offset is to deletion, in percent of the retention time or size. Sizes are
+     * estimated from that message. Returns 0 for a compacted topic, which loses only superseded messages.
      */
     private int retentionPercent(Topic topic, int queueNo, long offset, long end, long storedMs) {
         if (topic.isCompacted() || storedMs < 0 || shard.queues().copy(queueNo, offset, 1, entry) == 0) {

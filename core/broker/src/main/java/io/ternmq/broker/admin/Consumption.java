@@ -86,7 +86,7 @@ public final class Consumption {
         return groups;
     }
 
-    /** Returns the topics, among those given, in which a group other than the given ones has committed offsets. */
+    /** Returns the topics of the map in which some group that is not listed for the topic has committed offsets. */
     public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
         return shard.progress(progress -> {
             Set<String> topics = new TreeSet<>();

@@ -292,7 +292,7 @@ public final class DeadLetters extends Redrives {
     public Summary purge(String group) {
         Topic topic = topic(group);
         Summary before = summary(group);
-        if (topic.retention().isDeclared()) { // the retention must also apply to later dead letters
+        if (topic.retention().isDeclared()) { // keep the topic, so that later dead letters get its retention
             long unused = shard.<Long>execute(
                     outcome -> Purge.of(topic.name(), shard.shard().queues(), outcome));
             return before;

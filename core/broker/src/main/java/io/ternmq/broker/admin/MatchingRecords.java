@@ -24,7 +24,8 @@ final class MatchingRecords implements RecordSink {
     private boolean full;
 
     /**
-     * @param hasMoved whether the topic has moved messages; the index lacks their store times and may list them twice
+     * @param hasMoved whether any of the topic's messages were relocated in the log; the index lacks the store times of
+     *     such messages and may list them twice
      */
     MatchingRecords(MessageKeyQuery query, boolean hasMoved, RecordSink next) {
         this.hasMoved = hasMoved;

@@ -250,7 +250,10 @@ public final class Messages implements MessageAdmin {
                 : new TagSearch(shard.queues(), shard.reader(), shard.scratch()).find(topic, query);
     }
 
-    /** For a moved message, the key index has the time of the move, which is later than its store time. */
+    /**
+     * Returns whether any of the topic's messages were relocated in the log. For such a message, the key index has the
+     * time of the relocation, which is later than the store time.
+     */
     private boolean hasMoved(String name) {
         Topic topic = shard.broker().catalog().topic(name);
         return topic != null
@@ -348,7 +351,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public MessageTrace trace(String topic, String id) {
-        shard.principal().requireRead(); // a trace names all groups of the topic
+        shard.principal().requireRead(); // needs the reader role, because a trace reveals all groups of the topic
         return new Traces(shard).trace(topic, id);
     }
 

@@ -62,7 +62,7 @@ public final class MetadataReplicator {
                 .filter(topic -> Topics.purpose(topic.name()) == TopicAdmin.Purpose.NORMAL)
                 .forEach(topic -> put(admin, topic));
         source.groups().forEach(group -> put(admin, group));
-        // These versions precede this round's changes, so any change triggers one more comparison.
+        // These versions were read before this call changed anything, so after a change the next call compares again.
         seenSourceVersion = sourceVersion;
         seenTargetVersion = targetVersion;
     }
@@ -120,7 +120,7 @@ public final class MetadataReplicator {
         }
     }
 
-    /** Keeps the group's offsets; otherwise a recreated group could skip messages. */
+    /** Deletes the group but keeps its offsets; otherwise a recreated group could skip messages. */
     private static void deleteGroup(Decision decision, String name) {
         decision.state().groups().decideDelete(name).ifPresent(decision::append);
     }

@@ -55,7 +55,7 @@ record ResendRequest(
     /** Returns a copy with changed properties and, unless null, a new body. */
     ResendRequest with(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
         Map<String, String> all = ResentProperties.edited(properties, changes);
-        all.values().removeIf(String::isEmpty); // the log cannot store them
+        all.values().removeIf(String::isEmpty); // the log cannot store empty property values
 
         return newBody == null
                 ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside)
@@ -66,7 +66,7 @@ record ResendRequest(
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule);
     }
 
-    /** A message resent to a retry topic has not failed yet, whatever its group's limit is. */
+    /** Returns no limit, so that a message resent to a retry topic is not dead-lettered before it has failed again. */
     @Override
     public int retryMax() {
         return Integer.MAX_VALUE;

@@ -172,7 +172,7 @@ public final class ShardAccess {
                 .sum();
     }
 
-    /** Returns the given partition, which must exist, or for null all readable ones. */
+    /** Returns all readable partitions if {@code only} is null; otherwise just that partition, which must exist. */
     int[] partitions(Topic topic, @Nullable Integer only) {
         if (only == null) {
             return IntStream.range(0, readableQueues(topic)).toArray();

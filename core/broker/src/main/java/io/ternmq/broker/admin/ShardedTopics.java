@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * replicated a new topic yet, and shards that this node has not opened yet. Thread-safe.
  */
 public final class ShardedTopics {
-    /** Below the 3 s route timeout of RocketMQ clients. */
+    /** The maximum delay of a route response. It is below the 3 s route timeout of RocketMQ clients. */
     static final long WAIT_MS_MAX = 1_500;
 
     private static final long POLL_MS = 20;

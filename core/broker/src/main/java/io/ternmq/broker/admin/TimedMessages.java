@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
 public final class TimedMessages implements TimerAdmin {
     private static final int BODY_BYTES_MAX = 4 * 1024;
-    /** The step and offset of {@link PendingTimers}. */
+    /** The format of a page cursor, {@code STEP-OFFSET}: where a {@link PendingTimers} scan resumes. */
     private static final Pattern CURSOR = Pattern.compile("(\\d{1,5})-(\\d{1,18})");
 
     private final ShardAccess shard;
@@ -132,8 +132,7 @@ public final class TimedMessages implements TimerAdmin {
             throw unknown(handle);
         }
         if (deliverAt != null && deliverAt.toEpochMilli() == key.dueMs()) {
-            // nothing to change; a copy would have the original's timer key, so cancelling the original would cancel
-            // both
+            // Same delivery time. A copy would get the same timer key, and be cancelled together with the original.
             return;
         }
         shard.producer()

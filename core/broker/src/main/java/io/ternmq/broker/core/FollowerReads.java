@@ -16,7 +16,10 @@ public final class FollowerReads {
     /** A follower gets no more reads once its last offer is this old. */
     static final long CURRENT_MS = 2_000;
 
-    /** A follower stays in routes for longer than it gets reads, so that a short pause does not change the routes. */
+    /**
+     * A follower is removed from routes once its last offer is this old. This exceeds {@link #CURRENT_MS}, so that a
+     * short pause does not change the routes.
+     */
     static final long LISTED_MS = 5_000;
 
     private static final int NODES_MAX = 256;
@@ -39,15 +42,15 @@ public final class FollowerReads {
             String node, String host, int port, int followedShards, long lagMin, long position, long servedCount) {
 
         /**
-         * Returns the node's broker id in routes, which is the same on all leaders. If an id disappears, RocketMQ's
-         * client falls back to the first entry of a hash map. The id is odd and small so that this entry is the
-         * leader's id, 0.
+         * Returns the node's broker id in routes, which is the same on all leaders. If an id disappears from a route,
+         * RocketMQ's client falls back to the first entry of its hash map of ids. Follower ids are small odd numbers so
+         * that the leader's id, 0, always comes first in that map.
          */
         public int brokerId(int portOffset) {
             return (address(portOffset).hashCode() & 0x7FFF) << 1 | 1;
         }
 
-        /** @param portOffset the distance of the wanted shard's ports from those of the offer's shard */
+        /** @param portOffset the wanted shard's port numbers minus those of this offer's shard */
         public String address(int portOffset) {
             return host + ":" + (port + portOffset);
         }

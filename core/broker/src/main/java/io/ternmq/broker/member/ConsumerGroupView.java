@@ -19,9 +19,9 @@ public record ConsumerGroupView(
     }
 
     /**
-     * Returns the sorted ids of the clients among which the group's queues are divided. Clients of the external address
-     * see merged queues with other numbers, which would leave queues unread. They are therefore left out while the
-     * group has other members.
+     * Returns the sorted ids of the clients among which the group's queues are divided. Clients that connect through
+     * the external address see the queues of all shards as one broker's, with different queue ids. Mixing them with
+     * other members would leave queues unread, so they are included only if the group has no other members.
      */
     public static List<String> sharingIds(List<Member> members) {
         boolean allMerged =

@@ -188,7 +188,7 @@ public final class Membership {
         synchronized (lock) {
             Member before = replace(producers.computeIfAbsent(group, name -> new MemberTable()), member, group);
             if (before != null && !before.clientId().equals(member.clientId())) {
-                unindexProducer(before); // the producer's previous entry was made before it reported its client id
+                unindexProducer(before); // the old entry dates from before the producer reported its client id
             }
             producersById.merge(member.clientId(), member, Membership::replyTarget);
             ConnectionGroups own = joined(member.connection());

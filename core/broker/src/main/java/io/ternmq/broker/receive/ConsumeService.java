@@ -89,7 +89,7 @@ public final class ConsumeService {
         if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
-            // A lost commit is repeated soon.
+            // If the shard is too busy, the commit is dropped; the client soon sends another.
             boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));
         }
     }

@@ -285,7 +285,8 @@ final class ReadJob {
     }
 
     /**
-     * Locates the records, so that the client's follower can read them. Returns null if the follower has none of them.
+     * Looks up the records' log positions, so that the follower that serves this client can read them. Returns null if
+     * the follower has none of them.
      */
     private @Nullable Completion locate(ReadScratch scratch) {
         ResponseCollector.Redirectable redirectable = redirectable();
@@ -354,7 +355,7 @@ final class ReadJob {
             return;
         }
         broker().traffic().recordDelivered(request.topic(), request.group(), result.count(), result.bytes());
-        if (oldestMs != 0) { // unknown if a follower reads the records
+        if (oldestMs != 0) { // 0 means unknown, as when a follower reads the records
             broker().traffic().recordDeliveryLatency(oldestMs);
         }
         consumeLimiter.charge(result.count(), result.bytes(), nowMs());

@@ -152,7 +152,10 @@ final class ReceiveJob {
         }
     }
 
-    /** The topic may have been made unreadable during the long poll. */
+    /**
+     * Checks the topic again, because it may have been made unreadable during the long poll. If it was, releases the
+     * leases and rejects the request.
+     */
     private boolean isReadable(ReceiveLongPoll poll) {
         try {
             return consumeService.rules().topic(request.topic()) != null;

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The message of one tick.
+ * The message that a schedule sends for one tick (fire time).
  *
  * @param alongside records the tick as done, atomically with the message
  */

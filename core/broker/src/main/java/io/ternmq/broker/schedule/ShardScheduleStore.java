@@ -33,7 +33,10 @@ public final class ShardScheduleStore implements ScheduleStore {
     private final InternalProducer producer;
     private final EpochClock clock;
 
-    /** True at first, and after a failed write, which may still have taken effect. */
+    /**
+     * Whether the stored schedules must be reloaded: at startup, and after a failed write, which may still have taken
+     * effect.
+     */
     private boolean mayHaveChanged = true;
 
     ShardScheduleStore(Broker broker, ProduceOptions options) {

@@ -72,7 +72,7 @@ final class Placement {
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
-        // only schedules supply such a rule, and it already prevents duplicates
+        // only schedules supply a rule of their own; it already prevents duplicates, so deduplication is skipped
         AppendRule alongside = writer.alongside();
         AppendRule rule =
                 alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;

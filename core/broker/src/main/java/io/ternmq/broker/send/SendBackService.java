@@ -69,7 +69,8 @@ public final class SendBackService {
                 request.position(),
                 (buffer, index, length, offset) -> {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
-                    // The copy is readable by the whole group, and a position can name a message of any topic.
+                    // Authorize the topic: the client can pass the position of any message, and the whole group can
+                    // read the copy.
                     if (broker.authorizer().mayDeliver(principal, record.topic(), request.group())) {
                         copy[0] = new SendBackCopier().copy(record, group, request.wish(), shard.timeMs());
                     }
