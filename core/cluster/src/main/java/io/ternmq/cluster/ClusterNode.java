@@ -190,7 +190,10 @@ public final class ClusterNode implements AutoCloseable {
         return PeerRpc.KEY.call(node, settings.identity(), request, KEY_MS_MAX);
     }
 
-    /** Describes a replica that may run an older version; null if there is none. Blocks while it asks them. */
+    /**
+     * Describes a replica that may run an older version; null if there is none. Blocks while it queries the other
+     * replicas.
+     */
     public @Nullable String olderReplica() {
         ClockMonitor.Nodes nodes = local.nodes();
         if (nodes == null) {

@@ -46,16 +46,16 @@ public final class CommitLog implements AutoCloseable {
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
-    /** The same for a replicated log, where each write is a round trip. Leaves room below a Raft entry's 2 MiB. */
+    /**
+     * Replaces {@link #SPILL_BYTES} in a replicated log, where each write is a network round trip. It stays well below
+     * the 2 MiB limit of a Raft entry.
+     */
     private static final int REPLICATED_SPILL_BYTES = 1_600 * 1024;
 
     /** Number of queues checked per call for index blocks that can be freed. */
     private static final int SWEEP_ROWS = 256;
 
-    /**
-     * Maximum number of messages that compaction has copied to a new position and whose copies may be waiting for
-     * fsync.
-     */
+    /** Maximum number of messages relocated by compaction whose new copies are not fsynced yet. */
     private static final int MOVES_MAX = 4_096;
 
     private static final long WAIT_NS = 200_000;
@@ -87,7 +87,7 @@ public final class CommitLog implements AutoCloseable {
     private final Maintenance maintenance;
     private final CommandOffsets offsets = new CommandOffsets();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
-    /** Whether checkpoint slices go next. Compaction's message copies and checkpoint slices alternate. */
+    /** Whether it is the checkpoint's turn to write. Checkpoint slices alternate with compaction's message copies. */
     private boolean checkpointsTurn;
 
     private boolean isCheckpointRequested;
@@ -731,7 +731,9 @@ public final class CommitLog implements AutoCloseable {
         return checkpoints.newestPosition() == next.position();
     }
 
-    /** Points the index to all committed copies of moved messages, after an fsync if one is needed. */
+    /**
+     * Updates the index for all messages that compaction has relocated and that are committed. Fsyncs first if needed.
+     */
     public void settleMovesNow() {
         if (!settleMoves()) {
             fsync();
@@ -780,14 +782,17 @@ public final class CommitLog implements AutoCloseable {
      * {@link #startPosition} if there are none.
      *
      * @param countMax the most segments to include
-     * @param limit no segment ends after this position; at most {@link #checkpointedPosition} for a trim
+     * @param limit segments that end after this position are left out; must not exceed {@link #checkpointedPosition} if
+     *     the result is used for a trim
      * @param sealedBeforeMs segments that became full after this time are left out
      */
     public long sealedPosition(int countMax, long limit, long sealedBeforeMs) {
         return retention.sealedPosition(bounds.startPosition(), countMax, limit, sealedBeforeMs);
     }
 
-    /** Returns the position before which neither of the two checkpoints needs the log. */
+    /**
+     * Returns the position before which the log is not needed for a replay from either of the two retained checkpoints.
+     */
     public long checkpointedPosition() {
         return retention.replayablePosition();
     }
@@ -809,8 +814,8 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Reserves additional space that clients' writes may not use, so that retained messages can still be moved on a
-     * full disk.
+     * Reserves additional space that clients' writes may not use, so that compaction can still copy live messages when
+     * the disk is full.
      */
     public void reserveForCopies(long bytes) {
         diskSpaceGuard.reserveForCopies(bytes);

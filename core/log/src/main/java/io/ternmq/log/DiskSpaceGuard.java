@@ -94,7 +94,8 @@ final class DiskSpaceGuard {
         boolean refreshed = refreshIfDue(nowMs);
         boolean fits = admits(bytes, mayUseReserve);
         if (!fits && mayUseReserve && !refreshed) {
-            refresh(nowMs); // space may have been freed, and such a write may not get a second chance
+            // Check again: space may have been freed, and a write that may use the reserve might not be retried.
+            refresh(nowMs);
             fits = admits(bytes, true);
         }
         if (!fits) {

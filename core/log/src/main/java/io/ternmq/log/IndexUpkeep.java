@@ -10,12 +10,13 @@ final class IndexUpkeep implements Maintenance.Task {
     private static final long RETRY_MS = 1_000;
 
     /**
-     * While keys are being appended, a merge copies this many keys for each new one. Each key is merged three times, so
-     * merges keep up. At full speed they would take a core and the disk from producers for seconds.
+     * Throttles key index merges: while keys are being appended, a merge copies this many keys per appended key. That
+     * is enough to keep up, because each key is merged three times. Unthrottled merges would take a core and the disk
+     * from producers for seconds.
      */
     private static final int MERGED_PER_APPENDED = 8;
 
-    /** However few keys are appended, a merge continues after this time. */
+    /** The longest pause between two merge steps, however few keys are appended. */
     private static final long MERGE_PAUSE_MS_MAX = 50;
 
     private final Indexes indexes;
@@ -51,7 +52,7 @@ final class IndexUpkeep implements Maintenance.Task {
         }
     }
 
-    /** Returns whether to do a step now, and if so counts it. */
+    /** Returns whether the next merge step is due. If so, records the step as taken. */
     boolean isMergeStepDue(boolean isMerging, long appendedCount, long nowMs) {
         if (isMerging
                 && appendedCount != stepAppendedCount

@@ -44,7 +44,7 @@ public final class LogAssembler implements AutoCloseable {
     /**
      * Appends entries, in the order of their positions and after the checkpoint.
      *
-     * @return false if an entry was after the time limit, which completes the log
+     * @return false if an entry is later than the time limit; the log is then complete
      */
     public boolean appendEntries(long logId, long position, byte[] bytes, boolean beginsSegment) throws IOException {
         int length = untilMs == Long.MAX_VALUE ? bytes.length : bytesInTime(logId, position, bytes);

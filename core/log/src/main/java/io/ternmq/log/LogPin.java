@@ -32,15 +32,15 @@ public final class LogPin implements AutoCloseable {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean isClosed;
 
-    /** The positions of a segment. */
+    /** The range of log positions that a segment covers. */
     public record Extent(long begin, long end) {}
 
     /**
-     * A state from which the log can be replayed: a checkpoint, or with position 0 the empty state.
+     * A starting point for replaying the log: a checkpoint, or the empty state if the position is 0.
      *
      * @param position the log must extend at least to this position
      * @param startPosition the first log position that a replay needs
-     * @param timeMs no entry before {@code position} is later
+     * @param timeMs an upper bound on the timestamps of the entries before {@code position}
      * @param bytes the size of the checkpoint file
      */
     public record Base(long position, long startPosition, long timeMs, long bytes) {}
@@ -68,7 +68,8 @@ public final class LogPin implements AutoCloseable {
         LogPin pin = new LogPin(log);
         try {
             return pin.whileOpen(() -> {
-                // Read in this order, so that the end includes the checkpoints and the segments include the end.
+                // The order matters: checkpoints, then the log end, then the segments. Each then covers what was read
+                // before it.
                 List<CheckpointSummary> retained = checkpoints.retained();
                 pin.acquire(files, log.committedPosition());
                 pin.addBases(retained, checkpoints, directory);
@@ -105,7 +106,7 @@ public final class LogPin implements AutoCloseable {
                     bases.add(new Base(summary.position(), summary.startPosition(), timeMs(summary), summary.bytes()));
                 }
             } catch (NoSuchFileException replaced) {
-                // just replaced by a newer checkpoint; the other one is enough
+                // a newer checkpoint has just replaced this one; the other retained checkpoint is enough
             }
         }
         if (bases.isEmpty()) {

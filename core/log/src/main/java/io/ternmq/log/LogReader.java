@@ -111,7 +111,8 @@ public final class LogReader {
     }
 
     /**
-     * Selects the messages that {@link #read} would, from the index alone, so that another replica can read them.
+     * Selects the same messages as {@link #read}, but collects only their locations from the index, so that another
+     * replica can read the records.
      *
      * @param fromOffset within the queue's range
      * @param endPosition the selection stops at the first matching record that ends after this position
@@ -157,7 +158,8 @@ public final class LogReader {
     /**
      * Reads the records that {@link #locate} selected in another replica of this log.
      *
-     * @return false if one is not committed here, or is deleted, corrupt or unreadable; none is ever skipped
+     * @return false if any record is not committed here, or is deleted, corrupt or unreadable; records are never
+     *     skipped
      */
     public boolean readLocated(long[] locations, RecordSink sink, ReadScratch scratch) {
         SpanReader span = new SpanReader(files, bounds, corruptionTracker, scratch);
@@ -275,7 +277,8 @@ public final class LogReader {
             int length = looksLikeMessage(segment, position, scratch)
                     ? scratch.view().getInt(MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN)
                     : Integer.MAX_VALUE;
-            // A larger record is most of its entry, so reading it twice would save nothing.
+            // Skip the hint for a large record: it makes up most of its log entry, so reading it twice would
+            // save nothing.
             if (length > ReadScratch.SPAN_BYTES_MAX
                     || segment.file().read(scratch.cleared(length), position - segment.begin()) < length) {
                 return ReadStatus.NONE;
@@ -292,7 +295,8 @@ public final class LogReader {
     /**
      * Returns the key hashes with which a moved message was written. Reads the whole log entry.
      *
-     * @return none if there is no moved message at the position, or if it is corrupt or unreadable, which is reported
+     * @return an empty array if there is no moved message at the position, or if it is corrupt or unreadable (the
+     *     corruption is reported)
      */
     public long[] movedKeyHashes(long position, ReadScratch scratch) {
         LongArrayList hashes = new LongArrayList();

@@ -25,7 +25,7 @@ final class Maintenance {
     private static final long BUSY_PAUSE_NS = 100_000_000;
     /** Pause between rounds while idle. */
     private static final long IDLE_PAUSE_NS = 1_000_000_000;
-    /** Pause between rounds while dormant, which a write ends. It keeps an idle server's CPU use low. */
+    /** Pause between rounds after a longer idle time, to keep an idle server's CPU use low. A write ends the pause. */
     private static final long DORMANT_PAUSE_NS = 5_000_000_000L;
 
     private static final long DORMANT_AFTER_MS = 2_000;
@@ -77,7 +77,7 @@ final class Maintenance {
     }
 
     long pauseNanos() {
-        dormant = true; // before the checks, so that a change after them wakes the thread
+        dormant = true; // set before the checks below, so that any later change wakes the thread
         long nowMs = clock.time();
         long seen = activitySeen;
         activitySeen = activity.getAsLong();

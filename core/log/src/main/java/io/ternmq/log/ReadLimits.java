@@ -8,8 +8,8 @@ import io.ternmq.protocol.message.RecordSink;
  * @param countMax maximum number of messages passed to the sink
  * @param bytesMax maximum total size; the first message is delivered regardless
  * @param scanCountMax maximum number of messages examined, including those filtered out
- * @param savedBytesMax so many of the sink's {@linkplain RecordSink#savedBytes saved bytes} do not count towards
- *     {@code bytesMax}
+ * @param savedBytesMax the most by which {@code bytesMax} is raised for bytes that the sink
+ *     {@linkplain RecordSink#savedBytes saves} by shortening records
  */
 public record ReadLimits(int countMax, int bytesMax, int scanCountMax, int savedBytesMax) {
     /** Reads at most one message, whatever its size. */
@@ -21,7 +21,7 @@ public record ReadLimits(int countMax, int bytesMax, int scanCountMax, int saved
         requirePositive("scanCountMax", scanCountMax);
     }
 
-    /** Limits the size of the records as they are stored. */
+    /** Creates limits in which records count with their full stored size. */
     public ReadLimits(int countMax, int bytesMax, int scanCountMax) {
         this(countMax, bytesMax, scanCountMax, 0);
     }

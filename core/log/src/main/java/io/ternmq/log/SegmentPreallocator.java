@@ -14,8 +14,9 @@ final class SegmentPreallocator implements Maintenance.Task {
     private static final int STEP_BYTES_MAX = 1024 * 1024;
 
     /**
-     * The step while preallocation keeps up. A producer's fsync waits for the step in progress, which takes 2 to 4 ms
-     * at the full size. A slow disk falls behind and gets full steps, which need fewer fsyncs.
+     * The bytes preallocated per step while preallocation keeps up with the writer. The step is small because a
+     * producer's fsync waits for it, and a full-size step takes 2 to 4 ms. If preallocation falls behind on a slow
+     * disk, it uses full-size steps, which need fewer fsyncs.
      */
     private static final int SHORT_STEP_BYTES = 256 * 1024;
 
@@ -24,7 +25,10 @@ final class SegmentPreallocator implements Maintenance.Task {
     private static final int MINIMUM_BYTES = 512 * 1024;
 
     private static final int MINIMUM_STEP_BYTES = 64 * 1024;
-    /** With less free space, preallocation never pauses, because a full disk needs the preallocated range. */
+    /**
+     * The free space, beyond the reserve, that is required to pause preallocation during a bulk load. With less, it
+     * continues, because the preallocated range is needed once the disk is full.
+     */
     private static final long AMPLE_BYTES = 1024L * 1024 * 1024;
 
     private static final long RATE_WINDOW_MS = 200;
@@ -82,8 +86,8 @@ final class SegmentPreallocator implements Maintenance.Task {
     }
 
     /**
-     * Returns whether the log grows so fast that each fsync covers much data. Flushing the file's metadata with it then
-     * costs less than writing every byte twice.
+     * Returns whether the log grows so fast that preallocation should pause. Each fsync then covers so much data that
+     * also flushing the file's metadata costs less than writing every byte twice.
      */
     private boolean isBulkLoad(long nowMs) {
         long elapsedMs = nowMs - windowStartMs;

@@ -29,7 +29,7 @@ final class TailTruncation {
             Segment last = segments.last();
             scan.select(last);
             tornBytes += scan.lastNonZeroEnd(last.begin()) - last.begin();
-            scan.select(segments.all().get(0)); // avoid scanning a closed file
+            scan.select(segments.all().get(0)); // moves the scan off the file that is about to be closed
             segments.deleteLast();
         }
         Segment last = segments.last();

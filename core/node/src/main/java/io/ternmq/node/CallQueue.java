@@ -73,7 +73,7 @@ final class CallQueue {
     }
 
     private void tick() {
-        // measured, because a busy loop runs its timers late
+        // measure the elapsed time, because a busy event loop runs its timers late
         long elapsedMs = handle.monotonicMs() - lastTickMs;
         isTickScheduled = false;
         scheduleTick();
@@ -149,7 +149,8 @@ final class CallQueue {
             leader = at;
             runningAt = at;
             runningCount++;
-            // While the call was held, its connection may have made a request as another user.
+            // Use the call's original principal: while the call was held, its connection may have switched to another
+            // user.
             Caller origin = heldMs == 0 || caller.principal() == principal
                     ? caller
                     : new DetachedCaller(caller.id(), principal, caller.address(), caller.memory(), loop);

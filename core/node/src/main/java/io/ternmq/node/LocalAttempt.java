@@ -15,7 +15,7 @@ final class LocalAttempt<R> extends BoundClient implements Callback<R>, Cancella
     private final LocalShard shard;
     private final ShardRequest<R> request;
     private final Callback<? super R> callback;
-    /** Captured, because the connection's next request may have another principal. */
+    /** The principal when the attempt began. The connection's next request may have another one. */
     private final Principal principal;
 
     private volatile boolean isCancelled;

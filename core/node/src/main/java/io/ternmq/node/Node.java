@@ -84,7 +84,7 @@ public final class Node implements AutoCloseable {
         return router;
     }
 
-    /** Returns the authentication against the users of the metadata shard. */
+    /** Returns the service that authenticates clients against the users stored in the metadata shard. */
     public Authentication authentication() {
         return authentication;
     }
@@ -103,7 +103,7 @@ public final class Node implements AutoCloseable {
         return readers;
     }
 
-    /** Runs work that is too slow for an event loop on another thread, or on this one if too much is queued. */
+    /** Runs slow work off the event loop. If too much work is queued already, runs it on the calling thread instead. */
     public void offload(Runnable work) {
         readers.offload(work);
     }

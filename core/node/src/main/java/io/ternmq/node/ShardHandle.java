@@ -46,7 +46,7 @@ public final class ShardHandle {
 
     /** Returns the handle of a shard that only this node can lead. */
     public static ShardHandle unreplicated(int number, String brokerName) {
-        return new ShardHandle(number, brokerName, null, () -> 0); // its calls never wait for a leader
+        return new ShardHandle(number, brokerName, null, () -> 0); // the clock is unused: calls never wait for a leader
     }
 
     /** @param catalog supplies this node's view of the shard while it is not the leader */

@@ -9,7 +9,7 @@ import java.time.ZoneId;
  * regularly. Thread-safe.
  */
 public final class PastTotals {
-    /** Covers ten minutes at one sample every ten seconds. */
+    /** The number of samples kept: ten minutes at one sample every ten seconds. */
     private static final int SAMPLES = 62;
 
     private static final double SECOND_MS = 1_000;

@@ -105,7 +105,7 @@ public final class Traffic {
 
     public void recordDelivered(String topic, String group, int messages, long bytes) {
         if (topic.startsWith(SettingKey.MQTT)) {
-            // these topics hold only references to messages for MQTT clients; each message is counted in its own topic
+            // Not counted: these topics hold only references to messages, and each message is counted in its own topic.
             return;
         }
         long nowMs = clock.time();

@@ -107,7 +107,8 @@ public record ReplicaPlacement(List<List<NodeAddress>> members) {
             NodeAddress last, NodeAddress first, Map<NodeAddress, Integer> shardFor, List<NodeAddress> leaders) {
         for (NodeAddress target = last; !target.equals(first); ) {
             int shard = Objects.requireNonNull(shardFor.get(target));
-            target = leaders.set(shard, target); // continues with the shard's previous leader
+            // set() returns the shard's previous leader, which is the next node in the chain
+            target = leaders.set(shard, target);
         }
     }
 

@@ -29,7 +29,9 @@ public final class ClusterControl implements AutoCloseable {
     private static final long ROUND_MS = 100;
     private static final int TRANSFER_ROUNDS_MAX = 150;
 
-    /** Each attempt interrupts clients for an election. */
+    /**
+     * The limit on attempts to transfer leadership. It is low because each attempt interrupts clients for an election.
+     */
     private static final int TRANSFER_ATTEMPTS_MAX = 3;
 
     /** Enough polling rounds to outlast an election at the default election timeout. */
@@ -166,7 +168,7 @@ public final class ClusterControl implements AutoCloseable {
             if (status != null && status.serves()) {
                 return;
             }
-            // Once the target follows a new leader, it reports a later term.
+            // A later term at the target means that another node became the leader, so request the transfer again.
             if (status != null && status.applied().term() > requestedTerm && attempts < TRANSFER_ATTEMPTS_MAX) {
                 long term = requestTransfer(target);
                 if (term >= 0) {

@@ -56,7 +56,7 @@ public final class MembershipMonitor implements AutoCloseable {
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             try {
                 NodeStatus status = peers.status(other.getId());
-                // This rules out a stale leader that does not yet know it was replaced, because such a leader has no
+                // The index check rules out a stale leader that does not yet know it was replaced: such a leader has no
                 // entry newer than this node's last entry.
                 boolean isLeader = status.serves() && status.applied().index() > lastIndex.getAsLong();
                 RaftGroup now = isLeader ? peers.group(other.getId()) : null;

@@ -82,7 +82,7 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
                 .filter(shard -> !replicaPlacement.members().get(shard).contains(least))
                 .boxed()
                 .min(Comparator.comparing(
-                        shard -> leaders.get(shard).equals(most))) // shards that the node leads are moved last
+                        shard -> leaders.get(shard).equals(most))) // prefers shards that this node does not lead
                 .map(shard -> new ReplicaMove(shard, least, true))
                 .orElse(null);
     }

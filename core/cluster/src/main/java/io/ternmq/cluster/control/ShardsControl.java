@@ -74,7 +74,7 @@ public final class ShardsControl implements AutoCloseable {
                 return;
             }
         }
-        shards.get(0).transfer(to); // fails with the list of members
+        shards.get(0).transfer(to); // the node is unknown, so this throws an error that lists the members
     }
 
     /**
@@ -98,7 +98,7 @@ public final class ShardsControl implements AutoCloseable {
             }
         }
         if (!isKnown) {
-            shards.get(0).remove(node); // fails with the list of members
+            shards.get(0).remove(node); // the node is unknown, so this throws an error that lists the members
         }
     }
 

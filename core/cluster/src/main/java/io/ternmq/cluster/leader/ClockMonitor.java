@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClockMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
-    /** More than the skew between clocks synchronized by NTP. */
+    /** The tolerated clock skew. Clocks synchronized by NTP differ by less. */
     private static final long SKEW_MS_MAX = 1_000;
 
     private static final long INTERVAL_MS = 10_000;
-    /** With only two clocks, the wrong one cannot be identified. */
+    /** The number of clocks needed to detect skew. With only two, the wrong one cannot be identified. */
     private static final int CLOCKS_MIN = 3;
 
     /** The Raft group and the local node's id. */

@@ -16,7 +16,7 @@ public final class DiskMonitor {
     private static final long CHECK_INTERVAL_MS = 1_000;
 
     private static final long MIB = 1024 * 1024;
-    /** Enough for a few batches of the maximum size. */
+    /** The free space that {@link #hasFreeSpace} requires: enough for a few batches of the maximum size. */
     private static final long FREE_BYTES_MIN = 32 * MIB;
     /** The extra free space that a new leader must have, to prevent leadership from flapping. */
     public static final long MARGIN_BYTES = 128 * MIB;

@@ -70,7 +70,7 @@ public final class LeaderBalance {
         if (clock.time() - sinceMs < shard.inSyncMs()) {
             return null;
         }
-        candidate = null; // if the transfer fails, it is retried after the same delay
+        candidate = null; // restarts the delay, so a failed transfer is not retried immediately
         return best;
     }
 

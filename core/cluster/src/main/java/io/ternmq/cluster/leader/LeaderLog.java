@@ -31,7 +31,7 @@ public final class LeaderLog {
         this.clock = clock;
     }
 
-    /** The leader, which may be this node, is about to transfer leadership. */
+    /** Records that the leader, which may be this node, is about to transfer leadership. */
     public synchronized void transferAnnounced(RaftPeerId from) {
         transferring = from;
         announcedMs = clock.time();

@@ -25,14 +25,14 @@ public final class LeaderMonitor implements AutoCloseable {
     private static final long ROUND_MS = 50;
     private static final long POLL_INTERVAL_MS = 500;
     /**
-     * Kept short: a leader that is shutting down does not respond, and clients have to wait until the next leader is
-     * found.
+     * How long to wait for the leader's response to a poll. It is short because a leader that is shutting down does not
+     * respond, and clients have to wait until the next leader is found.
      */
     private static final long RESPONSE_TIMEOUT_MS = 300;
 
     /**
-     * While no leader is known, each timeout doubles the next one up to this limit. Otherwise a node that is too busy
-     * to connect within the short timeout would never find its leader.
+     * The upper limit of the poll timeout, which doubles after each timeout while no leader is known. Without the
+     * doubling, a node that is too busy to connect within the short timeout would never find its leader.
      */
     private static final long SEARCH_TIMEOUT_MS_MAX = 2_400;
 

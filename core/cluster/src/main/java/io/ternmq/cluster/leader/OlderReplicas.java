@@ -8,11 +8,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the replicas that may run a version from before {@link NodeStatus.Phase}. */
+/** Finds the replicas that may run an older version, one that does not report a {@link NodeStatus.Phase}. */
 public final class OlderReplicas {
     private OlderReplicas() {}
 
-    /** Asks a replica, and throws if it does not respond. */
+    /** Fetches a replica's status, and throws if the replica does not respond. */
     @FunctionalInterface
     public interface StatusSource {
         NodeStatus status(RaftPeerId replica) throws IOException;

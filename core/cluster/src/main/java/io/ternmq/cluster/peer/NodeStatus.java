@@ -47,7 +47,7 @@ public record NodeStatus(
         Phase phase) {
     /** Whether the node is a suitable leader. */
     public enum Phase {
-        /** The node's version reports no phase, and does not serve the inter-node RPC. */
+        /** The node runs an older version, which reports no phase and does not serve the inter-node RPC. */
         OLDER_VERSION(-1),
         STARTING(0),
         STARTED(1);

@@ -10,7 +10,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Tracks observers: nodes without a replica, which continuously poll this node. Thread-safe. */
 public final class Observers {
-    /** Observers poll several times per second. */
+    /** An observer counts as unreachable after this long without a poll. Observers poll several times per second. */
     public static final long HEARTBEAT_TIMEOUT_MS = 10_000;
 
     private final EpochClock clock;

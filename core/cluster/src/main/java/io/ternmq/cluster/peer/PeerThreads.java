@@ -25,8 +25,8 @@ public final class PeerThreads {
     private PeerThreads() {}
 
     /**
-     * gRPC runs the callbacks of Ratis' channels on a pool of its own, which Ratis does not let us replace. That pool
-     * is unbounded too, so it doubles as the shared pool. The reference is never released.
+     * Returns gRPC's own thread pool, for use as the shared pool. gRPC runs the callbacks of Ratis' channels there, and
+     * Ratis does not let us replace it. It is unbounded, as the shared pool must be. The reference is never released.
      */
     private static Executor adoptGrpcPool() {
         var pool = (ThreadPoolExecutor) SharedResourceHolder.get(GrpcUtil.SHARED_CHANNEL_EXECUTOR);

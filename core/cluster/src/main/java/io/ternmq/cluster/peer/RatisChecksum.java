@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Makes Ratis checksum its log entries with the JDK's CRC-32C, which uses the processor's instruction. The values are
  * the same, but Ratis' own implementation looks up every byte in a table.
  *
- * <p>Ratis creates a checksum for each segment, and has no setting for it. Its log writer counts each entry just before
- * it writes it, so the checksum is replaced in that call, on the writer's thread.
+ * <p>Ratis creates a checksum for each segment, and has no setting for it. Its log writer calls this metrics object
+ * just before it writes each entry, so that call replaces the checksum, on the writer's thread.
  */
 final class RatisChecksum extends SegmentedRaftLogMetrics {
     private final Object writer;
@@ -25,7 +25,7 @@ final class RatisChecksum extends SegmentedRaftLogMetrics {
         this.writer = writer;
     }
 
-    /** Call once the member has started. */
+    /** Replaces the checksum of the member's Raft log. Call once the member has started. */
     static void install(RaftServer.Division member) {
         Object writer = RatisThreads.read(member.getRaftLog(), "fileLogWorker", Object.class);
         RatisThreads.write(writer, "raftLogMetrics", new RatisChecksum(member.getMemberId(), writer));
@@ -43,7 +43,7 @@ final class RatisChecksum extends SegmentedRaftLogMetrics {
     private static final class Intrinsic extends PureJavaCrc32C {
         private final CRC32C crc = new CRC32C();
 
-        /** The superclass' constructor calls this before the field is set. */
+        /** The null check is needed because the superclass' constructor calls this before {@code crc} is set. */
         @Override
         public void reset() {
             if (crc != null) {

@@ -27,14 +27,14 @@ public final class RatisSettings {
     private static final int HEAP_PER_SEGMENT = 24;
 
     /**
-     * Preallocating with zeros avoids an fsync of the file's metadata for small entries, but writes each byte twice. An
-     * entry of this size or more is written only once.
+     * How much of the Raft log is preallocated with zeros at a time. Preallocation avoids an fsync of the file's
+     * metadata for small entries, but writes each byte twice. An entry of this size or more is written only once.
      */
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("256KB");
 
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 
-    /** The largest entry crosses the network without waiting for a window update. */
+    /** Large enough that the largest Raft entry is sent without waiting for an HTTP/2 window update. */
     private static final SizeInBytes FLOW_CONTROL_WINDOW = SizeInBytes.valueOf(2 * ENTRY_MAX.getSize());
 
     private static final String NETTY = "org.apache.ratis.thirdparty.io.netty.";
@@ -42,7 +42,10 @@ public final class RatisSettings {
     private static final int DIRECT_ARENAS_MAX = 4;
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
-    /** Each snapshot purges the Raft entries that {@code RaftLogRetention} does not retain. */
+    /**
+     * The interval between Ratis snapshots. Each one purges the Raft entries that {@code RaftLogRetention} does not
+     * retain.
+     */
     private static final long SNAPSHOT_EVERY_BATCHES = 32;
 
     /**
@@ -61,7 +64,7 @@ public final class RatisSettings {
         GRPC.setLevel(Level.SEVERE);
         int eventLoops = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_EVENT_LOOP);
         int arenas = Math.min(eventLoops, DIRECT_ARENAS_MAX);
-        // By default, each core gets an event loop and two arenas of at least 2 MiB.
+        // Lower Netty's defaults, which give each core an event loop and two arenas of at least 2 MiB.
         System.getProperties().putIfAbsent(NETTY + "eventLoopThreads", Integer.toString(eventLoops));
         System.getProperties().putIfAbsent(NETTY + "allocator.numDirectArenas", Integer.toString(arenas));
     }
@@ -90,11 +93,11 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(timeoutMs, MS));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(2 * timeoutMs, MS));
-        // otherwise a leader that briefly lost its followers cannot be a candidate for 10 s
+        // with the default, a leader that briefly lost its followers could not be a candidate for 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.valueOf(timeoutMs, MS));
-        // an idle leader spins on a follower that is down until the follower counts as slow, by default for 60 s
+        // kept short: an idle leader busy-loops on a dead follower until this timeout (default: 60 s) expires
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
-        // a joining node copies the log first, so only the latest batches are missing
+        // the time for a joining node to catch up; it copies the log first, so it lacks only the latest batches
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
         // pauses are normal on a busy machine and do not each deserve a warning
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, TimeDuration.valueOf(timeoutMs, MS));
@@ -137,7 +140,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
+        // kept short, because the retry cache holds batches in memory
         RaftServerConfigKeys.RetryCache.setExpiryTime(
-                properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
+                properties, TimeDuration.valueOf(2_000, MS));
     }
 }

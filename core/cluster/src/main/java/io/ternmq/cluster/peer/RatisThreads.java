@@ -34,7 +34,7 @@ public final class RatisThreads {
     private static final ExecutorService SHARED = new BorrowedExecutor(PeerThreads.POOL);
 
     static {
-        // Ratis spreads its request timeouts over eight timer threads.
+        // Keep only one of the eight timer threads over which Ratis spreads its request timeouts.
         TimeoutTimer timer = TimeoutTimer.getInstance();
         write(timer, "timers", read(timer, "timers", List.class).subList(0, 1));
     }
@@ -48,7 +48,9 @@ public final class RatisThreads {
         ((ThreadPoolExecutor) startup.get()).setKeepAliveTime(PeerThreads.IDLE_S_MAX, TimeUnit.SECONDS);
     }
 
-    /** Call while the member initializes its state machine; it accepts no entries yet. */
+    /**
+     * Replaces the member's executors. Call while the member initializes its state machine, before it accepts entries.
+     */
     public static void beforeStart(RaftServer.Division member) {
         write(member, "serverExecutor", SHARED);
         // Ratis blocks the caller until this executor has run the task, so a separate thread has no benefit.
@@ -66,7 +68,10 @@ public final class RatisThreads {
         write(read(storage, "metaFile", Object.class), "ref", new AtomicReference<>(file));
     }
 
-    /** Call once the member has started. Its server accepts no further Raft group. */
+    /**
+     * Ends Ratis' threads for group management and cache eviction, and installs the faster checksum. Call once the
+     * member has started. Afterwards, its server accepts no further Raft group.
+     */
     public static void afterStart(RaftServer.Division member) {
         Supplier<?> groupManagement = read(member.getRaftServer(), "implExecutor", Supplier.class);
         ((ExecutorService) groupManagement.get()).shutdown();
@@ -172,7 +177,10 @@ public final class RatisThreads {
         }
     }
 
-    /** An executor that Ratis may use but not shut down. A closed member rejects late tasks by its own state. */
+    /**
+     * An executor that Ratis may use but not shut down. No shutdown is needed, because a closed Raft member checks its
+     * own state and rejects late tasks.
+     */
     private static final class BorrowedExecutor extends AbstractExecutorService {
         private final Executor executor;
 

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
-    /** Further connections are rejected; the leader has its own limit. */
+    /** The maximum number of proxied connections; further ones are rejected. The leader has its own limit. */
     private static final int CONNECTIONS_MAX = 8_192;
 
     private static final long RETRY_MS = 50;
@@ -69,10 +69,10 @@ public final class LeaderProxy implements AutoCloseable {
      */
     public record ServingNode(String host, List<Integer> ports) {}
 
-    /** Where connections go. */
+    /** Where client connections are sent. */
     public enum Mode {
         PROXY,
-        /** They wait for the local server, which is starting. */
+        /** Connections wait for the local server, which is starting. */
         HOLD,
         LOCAL
     }
@@ -162,12 +162,17 @@ public final class LeaderProxy implements AutoCloseable {
         }
     }
 
-    /** Returns the event loops for the local server. Their listeners share this proxy's ports, and can bind no others. */
+    /**
+     * Returns the event loops for the local server. A listener created with them can bind only this proxy's ports,
+     * which it shares with the proxy.
+     */
     public EventLoops localLoops() {
         return new EventLoops(loops.group(), () -> new LocalListener(shared), loops.allocator());
     }
 
-    /** Applies to new connections, and to those that are held. */
+    /**
+     * Sets where connections are sent. Applies to new connections, and to those that are waiting for the local server.
+     */
     public void setMode(Mode mode) {
         shared.values().forEach(port -> port.setMode(mode));
     }

@@ -34,7 +34,10 @@ final class LocalListener extends AbstractServerChannel {
         this.ports = ports;
     }
 
-    /** Any thread. Runs on the event loop, so that no connection reaches a server that has closed this channel. */
+    /**
+     * Passes a connection to the server. Callable from any thread. The handover runs on the event loop, so that no
+     * connection reaches a server that has closed this channel.
+     */
     void accept(Channel client) {
         eventLoop().execute(() -> {
             if (isClosed) {

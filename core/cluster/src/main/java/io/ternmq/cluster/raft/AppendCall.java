@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's stream of entries to one follower, which Ratis takes for a gRPC call. It first asks the follower over
- * gRPC whether it accepts append connections. An older follower gets a real gRPC call, on which every entry is expanded
- * to its plain form. So does a follower that cannot be reached otherwise, for example behind an HTTP/2 proxy.
+ * The leader's stream of entries to one follower. To Ratis it looks like a gRPC call, but it normally uses an append
+ * connection (see {@link AppendTransport}). It first asks the follower over gRPC whether it accepts such connections.
+ * An older follower gets a real gRPC call, on which every compact entry is expanded to its plain form. The same applies
+ * to a follower that only gRPC can reach, for example behind an HTTP/2 proxy.
  *
  * <p>Thread-safe. The listener is called in order on the shared pool, and never while this object is locked.
  */
@@ -39,7 +40,9 @@ final class AppendCall extends ClientCall<AppendEntriesRequestProto, AppendEntri
     private static final Logger LOG = LoggerFactory.getLogger(AppendCall.class);
     private static final int WAITING_COUNT_MAX = 2;
 
-    /** How long the follower may take to greet, and to send its last responses after the call has ended. */
+    /**
+     * How long the follower may take to send its first frame, and to send its last responses after the call has ended.
+     */
     private static final long TIMEOUT_S = 10;
 
     private final AppendTransport transport;
@@ -47,7 +50,7 @@ final class AppendCall extends ClientCall<AppendEntriesRequestProto, AppendEntri
     private final ClientCall<String, String> probe;
     private final Supplier<ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto>> grpcCalls;
     private final Executor callbacks = PeerThreads.serial();
-    /** Requests that wait for the choice between {@link #connection} and {@link #grpc}. */
+    /** Requests queued until the transport is chosen: {@link #connection} or {@link #grpc}. */
     private final List<AppendEntriesRequestProto> waiting = new ArrayList<>();
 
     private final Queue<Long> unansweredCallIds = new ArrayDeque<>();
@@ -217,7 +220,7 @@ final class AppendCall extends ClientCall<AppendEntriesRequestProto, AppendEntri
         closeIfDone();
     }
 
-    /** Names the oldest request without a response, so that Ratis resumes there. */
+    /** Fails the call. The error names the oldest request without a response, so that Ratis resends from there. */
     private synchronized void fail(Status status) {
         if (!hasEnded) {
             hasEnded = true;

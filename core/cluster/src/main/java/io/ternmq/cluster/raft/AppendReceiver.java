@@ -84,13 +84,15 @@ final class AppendReceiver extends ProtoFrames {
                 });
     }
 
-    /** Ratis logs why it rejects a request, and the leader logs the lost connection. */
+    /**
+     * Logs only at debug level, because Ratis logs why it rejects a request and the leader logs the lost connection.
+     */
     @Override
     void onFailure(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("Closing the append connection from {}", context.channel().remoteAddress(), cause);
     }
 
-    /** Nothing is passed on, because the handler behind this one expects a gRPC handshake. */
+    /** Drops all events, because the next handler in the pipeline expects a gRPC handshake. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {}
 }

@@ -68,7 +68,10 @@ public final class AppendTransport {
 
     AppendTransport() {}
 
-    /** Makes the server that is built with these parameters accept append connections. Call last. */
+    /**
+     * Makes the server that is built with these parameters accept append connections. Call after all other changes to
+     * the parameters.
+     */
     public void register(Parameters parameters) {
         GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
         clientTls = tls == null ? null : MemoizedSupplier.valueOf(() -> GrpcUtil.buildSslContextForClient(tls));
@@ -112,7 +115,7 @@ public final class AppendTransport {
         RatisThreads.write(proxies, "createProxy", intercepted);
     }
 
-    /** Returns whether every other member reads compact batches, according to its last response to this process. */
+    /** Returns whether every other member supports compact batches, according to its last response to this process. */
     boolean areAllUpgraded(RaftServer.Division member) {
         for (RaftPeer peer : member.getRaftConf().getCurrentPeers()) {
             if (!peer.getId().equals(member.getId()) && !upgraded.contains(peer.getId())) {
@@ -186,7 +189,7 @@ public final class AppendTransport {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the method determines the types
+        @SuppressWarnings("unchecked") // the gRPC method determines Q and R
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
             if (!isAppend(method)) {
                 return next.newCall(method, options);
@@ -210,7 +213,7 @@ public final class AppendTransport {
         return method.getFullMethodName().equals(APPENDS.getFullMethodName());
     }
 
-    /** A running server uses its factory only to create appenders. */
+    /** Creates our log appenders. A running Ratis server uses its factory for nothing else. */
     private static final class AppenderFactory extends GrpcFactory {
         AppenderFactory() {
             super(new Parameters());

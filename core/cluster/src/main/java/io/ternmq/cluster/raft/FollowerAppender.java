@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Ratis' thread that sends entries to one follower. It owns one {@link AppendCall} at a time. */
 final class FollowerAppender extends GrpcLogAppender {
-    /** An older follower gets the entries expanded, and accepts requests of 15 MB. */
+    /**
+     * The limit on a request's size once its compact entries are expanded. An older follower receives them expanded,
+     * and accepts requests of at most 15 MB.
+     */
     static final int EXPANDED_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
 
     private static final ThreadLocal<FollowerAppender> CURRENT = new ThreadLocal<>();
@@ -27,7 +30,10 @@ final class FollowerAppender extends GrpcLogAppender {
         super(server, leader, follower);
     }
 
-    /** Ends the previous call of this thread's appender: after an error Ratis opens a new call, but closes none. */
+    /**
+     * Makes {@code next} the call of this thread's appender, and ends the previous call. After an error, Ratis opens a
+     * new call without closing the old one.
+     */
     static void adopt(AppendCall next) {
         CURRENT.get().replaceCall(next);
     }
@@ -50,7 +56,10 @@ final class FollowerAppender extends GrpcLogAppender {
         }
     }
 
-    /** Ratis notifies for each response and each change of a commit index, mostly with nothing to send. */
+    /**
+     * Skips the wake-up if there is nothing to send. Ratis calls this for each response and each change of a commit
+     * index, so most calls need none.
+     */
     @Override
     public void notifyLogAppender() {
         if (!getRaftLog().isOpened() || shouldSendAppendEntries()) {
@@ -70,7 +79,7 @@ final class FollowerAppender extends GrpcLogAppender {
         return request == null || request.getEntriesCount() <= 1 ? request : limited(request);
     }
 
-    /** Leaves the entries beyond {@link #EXPANDED_REQUEST_BYTES_MAX} to the next request. */
+    /** Truncates the request to {@link #EXPANDED_REQUEST_BYTES_MAX}. The remaining entries go into the next request. */
     static AppendEntriesRequestProto limited(AppendEntriesRequestProto request) {
         long bytes = 0;
         for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -90,8 +99,8 @@ final class FollowerAppender extends GrpcLogAppender {
     }
 
     /**
-     * Keeps a signal that arrives just before the wait. Ratis' own class drops it, and the entry would wait for the
-     * next heartbeat.
+     * Remembers a signal that arrives just before the wait begins. Ratis' own class drops such a signal, so a new entry
+     * would not be sent until the next heartbeat.
      */
     private static final class KeptSignal extends AwaitForSignal {
         private final Semaphore signals = new Semaphore(0);

@@ -13,10 +13,10 @@ import org.apache.ratis.util.NettyUtils;
 
 /** Borrows gRPC's event loops and buffers, so that append connections need no threads or arenas of their own. */
 final class GrpcEventLoops {
-    /** Ratis sends nothing to a follower while this much is unsent. */
+    /** The write buffer limits of a connection. Ratis pauses sending to a follower while they are exceeded. */
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-    /** Never released; the threads are daemons. */
+    /** gRPC's event loops. They are never released; their threads are daemons. */
     private static final EventLoopGroup LOOPS = (EventLoopGroup)
             RatisThreads.read(NettyChannelBuilder.forTarget("unused"), "eventLoopGroupPool", ObjectPool.class)
                     .getObject();

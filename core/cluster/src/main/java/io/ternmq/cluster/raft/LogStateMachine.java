@@ -53,8 +53,8 @@ public final class LogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Ratis evicts a segment from its cache only when the next segment is full. Under load both would survive each
-     * young collection, and cause a full collection every few seconds.
+     * Ratis' entry cache is evicted after this many bytes. By itself, Ratis evicts a segment only when the next one is
+     * full. Under load, both segments would survive each young GC and cause a full GC every few seconds.
      */
     private static final int EVICT_EVERY_BYTES = 1024 * 1024;
 
@@ -164,7 +164,10 @@ public final class LogStateMachine extends BaseStateMachine {
         }
     }
 
-    /** A leader starts its term with a configuration entry; {@link #notifyLeaderReady} follows immediately. */
+    /**
+     * Records the term for {@link #notifyLeaderReady}, which follows immediately on a new leader: a leader starts its
+     * term with a configuration entry.
+     */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configuredTerm = term;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * mutual TLS as gRPC. The gRPC server still owns them, and closes them when it stops.
  */
 final class PeerPortNegotiator implements ProtocolNegotiator {
-    /** Neither HTTP/2 nor TLS begins with this byte. */
+    /** The first byte of an append connection. Neither HTTP/2 nor TLS begins with this byte. */
     static final byte PREFACE = (byte) 0xA1;
 
     private static final long FIRST_BYTE_TIMEOUT_S = 120;

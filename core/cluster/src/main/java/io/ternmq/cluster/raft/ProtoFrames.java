@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * because Netty's decoders would allocate and copy a growing direct buffer for it. Confined to the event loop.
  */
 abstract class ProtoFrames extends SimpleChannelInboundHandler<ByteBuf> {
-    /** Twice the entries that Ratis puts into one request. */
+    /** The maximum frame size: about twice the bytes of entries that Ratis puts into one request. */
     static final int FRAME_BYTES_MAX = 4 * 1024 * 1024;
 
     private final ScratchBytes scratch = new ScratchBytes();

@@ -8,7 +8,7 @@ final class RaftLogRetention {
     static final int COUNT_MAX = 512;
     static final long BYTES_MAX = 64L * 1024 * 1024;
 
-    /** Ring buffer by Raft index; 0 for entries that are not batches. */
+    /** The size of each entry, in a ring buffer indexed by Raft index; 0 for entries that are not batches. */
     private final int[] sizes = new int[COUNT_MAX];
 
     private long first;

@@ -18,9 +18,9 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back a request until the follower has written the earlier requests that it overlaps. Ratis takes a request that
- * starts at the index of an unwritten one for the same request. It would acknowledge further or different entries in it
- * without storing them. Thread-safe.
+ * Delays an AppendEntries request until the follower has written the earlier requests that it overlaps. If two requests
+ * start at the same index and the first is not written yet, Ratis treats the second as a duplicate. It would then
+ * acknowledge additional or different entries in the second request without storing them. Thread-safe.
  */
 final class ResendGuard {
     private static final long POLL_MS = 2;
@@ -28,7 +28,7 @@ final class ResendGuard {
 
     private final RaftServer server;
     private final Object oneAtATime = new Object();
-    /** A server has one group in its lifetime. */
+    /** Cached, because a server has only one Raft group in its lifetime. */
     private volatile @Nullable UnwrittenRequests known;
 
     ResendGuard(RaftServer server) {
@@ -51,7 +51,7 @@ final class ResendGuard {
         }
         UnwrittenRequests unwritten = unwritten(request);
         if (unwritten == null) {
-            return append.get(); // Ratis rejects the request
+            return append.get(); // not a member of that Raft group, so Ratis rejects the request
         }
         long index = request.getEntries(0).getIndex();
         for (long waitedMs = 0; waitedMs < WAIT_MS_MAX; waitedMs += POLL_MS) {
@@ -60,7 +60,8 @@ final class ResendGuard {
                     return append.get();
                 }
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS)); // Ratis has no notification for this
+            // Poll, because Ratis does not signal when a request is written.
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
         }
         throw new IOException(
                 "Raft entry " + index + ": sent again, and still not written after " + WAIT_MS_MAX + " ms");

@@ -11,23 +11,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the {@linkplain CompactBatch compact form} of a batch. Consecutive messages differ in few words of their
- * headers, properties and table rows, so only those words are stored. Bodies are copied. The layout of the entries only
- * guides the search: any input expands to the same bytes. Not thread-safe.
+ * Writes the {@linkplain CompactBatch compact form} of a batch. Consecutive messages differ in only a few 4-byte words
+ * of their headers, properties and table rows, so only those words are stored. Bodies are copied. The entry layout is
+ * used only to find repetitions, so any input, even a malformed one, is restored exactly. Not thread-safe.
  */
 final class BatchCompactor {
     private static final int RECORD_COUNT_MIN = 4;
 
-    /** The compact form saves about 190 bytes per message, which is not worth the work for larger messages. */
+    /**
+     * Batches with a larger average record are not compacted: saving about 190 bytes per message is not worth the work.
+     */
     private static final int AVERAGE_RECORD_BYTES_MAX = 768;
 
-    /** Room for the three numbers of a run, or for one block. */
+    /** The most that one step writes besides a literal: either the three numbers of a run, or one block. */
     private static final int STEP_BYTES_MAX = Integer.BYTES + CompactBatch.BLOCK_WORDS_MAX * WORD_BYTES;
 
     private final ScratchBytes scratch = new ScratchBytes();
 
     /**
-     * Returns the compact form of the frame that consists of the arguments, or null if it would save little. The
+     * Returns the compact form of a batch (term, entries and state check), or null if it would save little. The
      * buffers' positions do not change.
      */
     byte @Nullable [] compact(long term, ByteBuffer entries, ByteBuffer check) {
@@ -45,7 +47,7 @@ final class BatchCompactor {
         return writer.finish(new UnsafeBuffer(check, check.position(), check.remaining()));
     }
 
-    /** Returns whether the batch has several records, and small ones. */
+    /** Returns whether the batch is worth compacting: it has several records, and they are small on average. */
     static boolean isWorthwhile(ByteBuffer batch) {
         var entries = new UnsafeBuffer(batch, batch.position(), batch.remaining());
         long count = 0;
@@ -62,14 +64,14 @@ final class BatchCompactor {
         return size >= EntryLayout.HEADER_BYTES && size <= left ? size : 0;
     }
 
-    /** Writes runs in the order of the source. Whatever no run repeats becomes the next literal. */
+    /** Encodes the source as runs, from start to end. Bytes that repeat no earlier bytes are copied as literals. */
     private static final class RunWriter {
         private final UnsafeBuffer source;
         private final byte[] result;
         private final UnsafeBuffer target;
         private final int bytesMax;
         private int consumed;
-        /** Once this exceeds {@link #bytesMax}, nothing more is written. */
+        /** The size of the output so far. Once it exceeds {@link #bytesMax}, nothing more is written. */
         private int written = CompactBatch.HEADER_BYTES;
 
         private int lastMessage = -1;
@@ -138,7 +140,9 @@ final class BatchCompactor {
             return source.getInt(index, BIG_ENDIAN);
         }
 
-        /** Stores the whole words of a range as differences from those at the given distance before it. */
+        /**
+         * Encodes a range as its differences from the bytes {@code distance} earlier. Covers only whole 4-byte words.
+         */
         private void repeat(int at, int bytes, int distance) {
             int words = bytes / WORD_BYTES;
             if (words <= 0 || distance < WORD_BYTES || !literal(source, consumed, at - consumed)) {

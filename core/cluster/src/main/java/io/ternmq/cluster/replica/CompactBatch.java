@@ -25,7 +25,7 @@ public final class CompactBatch {
     static final int WORD_BYTES = Integer.BYTES;
     static final int BLOCK_WORDS_MAX = Integer.SIZE;
 
-    /** Above the size of a Raft entry. */
+    /** The maximum size of an expanded batch; larger than any Raft entry. */
     static final int EXPANDED_BYTES_MAX = 4 * 1024 * 1024;
 
     private final ScratchBytes scratch = new ScratchBytes();
@@ -121,7 +121,7 @@ public final class CompactBatch {
             written += words * WORD_BYTES;
         }
 
-        /** Reads at most four bytes, so the result is not negative. */
+        /** Reads an unsigned LEB128 number of at most four bytes, so the result is never negative. */
         private int number() {
             int value = 0;
             for (int shift = 0; ; shift += 7) {

@@ -112,7 +112,7 @@ public final class Replica implements EntryCommitter {
     private void openLog() throws IOException {
         ShardLog opened = host.open(newLogId);
         opened.publishAll();
-        catalog = opened.catalog(); // first, because log readers look up their topics in the catalog
+        catalog = opened.catalog(); // set before shardLog, because log readers look up their topics in the catalog
         shardLog = opened;
     }
 
@@ -208,7 +208,8 @@ public final class Replica implements EntryCommitter {
         ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());
         ByteBuffer trailer = check == null ? ByteBuffer.allocate(0) : check;
         int bytes = entries.remaining() + trailer.remaining();
-        // For an older follower, each Raft entry must expand by itself to the size of one part at most.
+        // Compact only a batch that fits into one Raft entry uncompacted, because an older follower receives it
+        // expanded.
         if (bytes <= partBytesMax && BatchCompactor.isWorthwhile(entries) && target.acceptsCompactBatches()) {
             byte[] compact = compactor.compact(term, entries, trailer);
             if (compact != null) {
@@ -361,7 +362,7 @@ public final class Replica implements EntryCommitter {
         log.commitBy(this);
         appliedIndexTracker.onLeadership(log.log().end().position());
         try {
-            commit(ByteBuffer.allocate(0)); // confirms the quorum and records the log position
+            commit(ByteBuffer.allocate(0)); // an empty batch confirms the quorum and records the log position
         } catch (LeadershipLostException e) {
             LOG.info("Lost leadership before this node began to serve");
             leadingTerm = NOT_LEADING;
@@ -538,7 +539,7 @@ public final class Replica implements EntryCommitter {
         host.failed(reason, cause);
         Consensus current = consensus;
         if (current != null) {
-            current.leave(); // otherwise it could be elected again without a running shard
+            current.leave(); // otherwise this node could be elected again without a running shard
         }
         if (isHosted) { // disconnects clients, so that they move to the next leader
             isHosted = false;

@@ -196,7 +196,8 @@ public final class NodeStartup implements AutoCloseable {
         try (ShardLog log = local.host().open(logId(cluster))) {
             return ClusterBootstrap.summary(log.log());
         } catch (LogOpenException e) {
-            return "a log that cannot be opened, in " + settings.shardDirectory(); // such as an interrupted copy
+            // An interrupted copy, for example, leaves such a log.
+            return "a log that cannot be opened, in " + settings.shardDirectory();
         }
     }
 
@@ -253,7 +254,8 @@ public final class NodeStartup implements AutoCloseable {
 
         @Override
         public void giveUp(Exception cause) {
-            // Once the node has an id, the group may depend on it: only a restart, which resumes the join, is safe.
+            // Once this node has a Raft id, the group may depend on its vote. The only safe recovery is then a restart,
+            // which resumes the join.
             if (!stopped.getAsBoolean() && (membership.isJoining() || !ratis.isStarted())) {
                 local.host()
                         .failed("it could not join shard " + settings.shard().number(), cause);

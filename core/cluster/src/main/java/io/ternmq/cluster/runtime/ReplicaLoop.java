@@ -102,7 +102,7 @@ public final class ReplicaLoop {
         }
     }
 
-    /** At most twice in the time of an idle round, however many batches arrive. */
+    /** Persists the current members, at most once per {@code ROUND_MS / 2}, however many batches arrive. */
     private void storeMembers() {
         long nowMs = clock.time();
         if (Math.abs(nowMs - membersStoredMs) < ROUND_MS / 2) {

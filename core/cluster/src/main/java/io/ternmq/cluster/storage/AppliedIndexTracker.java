@@ -10,7 +10,9 @@ import java.io.IOException;
  */
 public final class AppliedIndexTracker {
     private static final long INTERVAL_MS = 1_000;
-    /** The log is also flushed after this many bytes: a larger burst would delay the fsyncs of the Raft log. */
+    /**
+     * A flush of the log is requested after this many bytes, because a larger flush would delay the Raft log's fsyncs.
+     */
     private static final long UNFLUSHED_BYTES_MAX = 4L * 1024 * 1024;
 
     private final AppliedIndexFile file;
@@ -38,7 +40,7 @@ public final class AppliedIndexTracker {
         return written;
     }
 
-    /** The local shard writes the log from this position on. */
+    /** Called when this node becomes the leader, with the log position from which it will write. */
     public void onLeadership(long position) {
         leadPosition = position;
     }

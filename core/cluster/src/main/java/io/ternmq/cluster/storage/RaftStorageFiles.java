@@ -62,7 +62,7 @@ public final class RaftStorageFiles {
     @Nullable
     public String findCorruption() throws IOException {
         for (Path file : voteFiles()) {
-            if (Files.size(file) == 0) { // as earlier versions left it on a full disk
+            if (Files.size(file) == 0) { // earlier versions left the file empty on a full disk
                 return file + " is empty";
             }
         }
@@ -106,7 +106,7 @@ public final class RaftStorageFiles {
 
     private static long lastIndex(List<LogSegmentPath> segments) throws IOException {
         long[] last = {-1};
-        for (int i = segments.size() - 1; i >= 0 && last[0] < 0; i--) { // the newest may be empty
+        for (int i = segments.size() - 1; i >= 0 && last[0] < 0; i--) { // the newest segment may be empty
             read(segments.get(i), entry -> last[0] = entry.getIndex());
         }
         return last[0];

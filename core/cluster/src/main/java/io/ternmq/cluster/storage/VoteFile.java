@@ -16,8 +16,8 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
  * Writes the current term and vote to {@code raft-meta}, in Ratis' format. Ratis' own writer replaces the file even
- * after a failed write, so a full disk erases both. It also does not fsync the directory, so a power cut could let the
- * node vote twice in one term. Thread-safe.
+ * after a failed write, so a full disk erases the term and the vote. It also does not fsync the directory, so a power
+ * cut could let the node vote twice in one term. Thread-safe.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
     static final String NAME = "raft-meta";
@@ -47,7 +47,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         try {
             write(metadata);
         } catch (ClosedByInterruptException e) {
-            throw e; // Ratis is ending an election, and the disk is fine.
+            throw e; // not a disk failure: Ratis interrupted this thread to end an election
         } catch (IOException e) {
             onFailure.accept(e);
             throw e;

@@ -125,7 +125,7 @@ final class BlockAllocator {
                     "checkpoint: " + number + " (expected: " + newerRetainedCheckpoint + ".." + begunCheckpoint + ")");
         }
         if (number == newerRetainedCheckpoint) {
-            // This replaces the checkpoint with the same number, so the older retained checkpoint stays the same.
+            // This checkpoint replaces one with the same number, so the older retained checkpoint stays the same.
             return;
         }
         olderRetainedCheckpoint = newerRetainedCheckpoint;

@@ -19,8 +19,8 @@ final class BlockFile implements AutoCloseable {
     private static final int FILL_BYTES = 64 * 1024;
 
     /**
-     * The large blocks of busy queues fill a whole file between checkpoints. Writing it at once would stall producers'
-     * fsyncs for 10 ms.
+     * A file of large blocks is fsynced in parts of this size. Busy queues fill a whole such file between checkpoints,
+     * and flushing it at once would stall producers' fsyncs for 10 ms.
      */
     private static final int LARGE_FSYNC_BYTES = 512 * 1024;
 

@@ -4,7 +4,7 @@ import org.agrona.collections.Long2LongHashMap;
 
 /** A batch of key hashes to look up together, with the newest position found for each. Reusable; not thread-safe. */
 public final class KeyBatch {
-    /** No message has the hash. Position 0 is never a record's position. */
+    /** The result if no message has the hash. No record is stored at position 0. */
     public static final long NONE = 0;
 
     private static final long NOT_WANTED = -1;

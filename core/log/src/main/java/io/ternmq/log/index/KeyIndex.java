@@ -39,7 +39,10 @@ public final class KeyIndex implements AutoCloseable {
     /** The number of keys that one call of {@link #mergeRuns} copies. */
     public static final int MERGE_STEP_KEYS = 32 * 1024;
 
-    /** The inputs of a larger merge are deleted one per step, because freeing disk blocks can stall other writes. */
+    /**
+     * If a merge yields more keys than this, its input files are deleted one per step, because freeing disk blocks can
+     * stall other writes.
+     */
     private static final long DELETED_KEYS_MAX = 256 * 1024;
 
     private static final long NO_POSITION = -1;
@@ -276,9 +279,9 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** An unfinished file is overwritten by the next merge. */
+    /** Closes the current merge. If it is unfinished, the next merge overwrites its file. */
     private void endMerge() {
-        CloseHelper.quietClose(merge); // a finished file has been fsynced
+        CloseHelper.quietClose(merge); // errors can be ignored: a finished file is already fsynced
         merge = null;
     }
 
@@ -304,7 +307,9 @@ public final class KeyIndex implements AutoCloseable {
                 endMerge();
             }
             if (!old.isEmpty()) {
-                retireReplaced(); // first, or a restart could find some of them without their merged run
+                // Delete the inputs of merges first. Otherwise a restart could find some of them without their merged
+                // run.
+                retireReplaced();
                 change(current -> current.without(old));
                 old.forEach(KeyRun::retire);
             }

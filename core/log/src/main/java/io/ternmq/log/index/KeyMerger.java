@@ -84,7 +84,7 @@ final class KeyMerger {
                     first.positionBefore());
         }
 
-        /** Returns whether entries may be left. */
+        /** Copies one step's worth of entries. Returns false once all sources are exhausted. */
         private boolean copyStep() throws IOException {
             for (int i = 0; i < KeyIndex.MERGE_STEP_KEYS; i++) {
                 Source next = smallest(sources);

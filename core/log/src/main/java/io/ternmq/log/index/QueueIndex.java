@@ -409,7 +409,7 @@ public final class QueueIndex implements AutoCloseable {
         checkpointedEndOffsets.forEach(this::raiseEnd);
         checkpointedEndOffsets.clear();
         for (int start : rows.groupStarts()) {
-            // groups without rows were kept until now because replay needed their stamps
+            // groups without rows were kept until now, because replay needed their checkpoint positions (stamps)
             rows.releaseIfUnused(start);
         }
         blocks.deleteUnfinished();

@@ -99,7 +99,7 @@ final class QueueSweep {
             removeBefore(chunk, row, min);
         }
         if (moved && min >= chunk.ascendingFrom(row)) {
-            chunk.ascendingFrom(row, 0); // readers get the same result whether they see this store early or late
+            chunk.ascendingFrom(row, 0); // safe without a version change: readers get the same result with either value
         }
     }
 

@@ -33,13 +33,14 @@ public final class DiskDirectory implements LogDirectory {
         Set<OpenOption> options = switch (mode) {
             case READ -> Set.of(StandardOpenOption.READ);
             case WRITE -> Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
+            // A backup's destination may be writable by other users, who could plant a link there.
             case CREATE ->
                 Set.of(
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
-                        LinkOption.NOFOLLOW_LINKS); // others may be able to write to a backup's destination
+                        LinkOption.NOFOLLOW_LINKS);
         };
         return new DiskFile(OwnerOnly.open(path.resolve(name), options));
     }

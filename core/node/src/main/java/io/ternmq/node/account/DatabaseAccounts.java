@@ -10,7 +10,7 @@ import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
 import org.agrona.concurrent.EpochClock;
 
-/** The users of a queue in a database, under the same rules as the users of a server. Thread-safe. */
+/** The user accounts of a database-backed message queue. They follow the same rules as a server's. Thread-safe. */
 public final class DatabaseAccounts {
     private final SettingStore store;
     private final Authentication authentication;

@@ -68,7 +68,7 @@ public final class AdminThreads implements AutoCloseable {
         return new AdminException(AdminException.Kind.UNAVAILABLE, AdminException.INTERNAL_ERROR, "see the server log");
     }
 
-    /** Does not interrupt, because that would close the file channels shared with a shard. */
+    /** Shuts down without interrupting the threads: an interrupt would close the file channels shared with a shard. */
     @Override
     public void close() {
         threads.shutdown();

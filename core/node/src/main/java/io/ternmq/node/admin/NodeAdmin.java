@@ -57,7 +57,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         }
     }
 
-    /** Sets the server's own backups. Call before any shard is administered. */
+    /** Configures the backups that the server itself takes. Call before the first admin request. */
     public void configureBackups(BackupSettings backups) {
         node.provide(ShardBackups.class, shard -> new ShardBackups(shard, backups, () -> as(AdminCaller.OWNER)));
     }

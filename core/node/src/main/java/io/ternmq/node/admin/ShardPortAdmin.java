@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardPortAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(ShardPortAdmin.class);
 
-    /** The audit log's name for a caller of a server without users. */
+    /** The caller name that is written to the audit log if the server has no users. */
     private static final String ANONYMOUS = "remoting";
 
     /**
@@ -135,7 +135,8 @@ public final class ShardPortAdmin {
     }
 
     /**
-     * Audits an operation that the adapter has relayed to a client itself, then runs {@code next} on any thread.
+     * Audits an operation that the protocol adapter itself has relayed to a client, then runs {@code next} on any
+     * thread.
      *
      * @param rejection the reason why it failed; null if it was done
      */

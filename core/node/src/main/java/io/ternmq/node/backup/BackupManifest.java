@@ -60,18 +60,18 @@ record BackupManifest(
         static final Tail NONE = new Tail(BackupAdmin.NO_ENTRY, BackupAdmin.NO_ENTRY);
     }
 
-    /** A base with the pieces of its checkpoint. */
+    /** A starting point for replay (a base), with the backup files that hold its checkpoint. */
     record StoredBase(long position, long startPosition, long timeMs, List<BackupPiece> pieces) {}
 
     /**
-     * One shard.
+     * The backup of one shard.
      *
      * @param timeMs when its log was pinned
-     * @param bases at least one, by position
-     * @param log by position
+     * @param bases the starting points for replay, sorted by position; at least one
+     * @param log the pieces of the log, sorted by position
      */
     record ShardImage(long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log) {
-        /** Returns the newest base that can restore this time, or the oldest one. */
+        /** Returns the newest base from which the given time can be restored, or the oldest base if there is none. */
         StoredBase baseFor(long untilMs) {
             StoredBase found = bases.get(0);
             for (StoredBase base : bases) {
@@ -114,12 +114,15 @@ record BackupManifest(
                 .toList();
     }
 
-    /** Returns the time until which every shard is complete. */
+    /** Returns the time up to which the backup has all data of every shard. */
     long timeMs() {
         return shards.stream().mapToLong(ShardImage::timeMs).min().orElseThrow();
     }
 
-    /** Returns the first time that every shard can restore; after {@link #timeMs} if there is none. */
+    /**
+     * Returns the earliest time to which all shards can be restored. It is after {@link #timeMs} if there is no such
+     * time.
+     */
     long earliestMs() {
         return shards.stream().mapToLong(ShardImage::earliestMs).max().orElseThrow();
     }

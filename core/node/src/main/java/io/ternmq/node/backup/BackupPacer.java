@@ -8,7 +8,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Limits a backup's rate, and aborts it on request. {@link #stop} is thread-safe. */
 public final class BackupPacer {
-    /** After a stall, such as an fsync, the backup may exceed its rate to recover at most this much time. */
+    /** The most lost time that a backup may make up by exceeding its rate limit after a stall, such as an fsync. */
     private static final long BURST_MS = 250;
 
     private static final double SECOND_MS = 1_000;
@@ -29,7 +29,7 @@ public final class BackupPacer {
         stopped.countDown();
     }
 
-    /** Waits for the time that the bytes take at the rate limit. A clock change cannot lengthen the wait. */
+    /** Waits as long as the rate limit requires for this many bytes. A clock change cannot lengthen the wait. */
     void pass(int bytes) throws IOException {
         double costMs = bytesPerSecond == 0 ? 0 : bytes * SECOND_MS / (double) bytesPerSecond;
         double nowMs = (double) clock.time();

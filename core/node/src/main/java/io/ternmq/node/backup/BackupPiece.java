@@ -69,7 +69,11 @@ record BackupPiece(String owner, long position, int bytes, int checksum, boolean
         return position + bytes;
     }
 
-    /** @param sizes the files of a store */
+    /**
+     * Returns whether the store has this piece with the right size.
+     *
+     * @param sizes the sizes of the store's files, by name
+     */
     boolean isIn(Map<String, Long> sizes) {
         return sizes.getOrDefault(name(), -1L) == bytes;
     }

@@ -13,7 +13,10 @@ public record BackupSettings(String destination, long intervalMs, int keep, long
     public static final int KEEP_MAX = 10_000;
     public static final long RATE_DEFAULT = 32L * 1024 * 1024;
 
-    /** A slower backup would lose its pin or its lock between two writes. */
+    /**
+     * The lowest rate limit, in bytes per second. In a slower backup, the log pin or the store's lock would expire
+     * between two writes.
+     */
     public static final long RATE_MIN = 1024 * 1024;
 
     public static final BackupSettings NONE = new BackupSettings("", 0, KEEP_DEFAULT, RATE_DEFAULT);

@@ -53,7 +53,8 @@ public final class BackupWriter {
      */
     @SuppressWarnings("try") // the resource is only held, as a lock
     public Result run(int keep) throws IOException {
-        BackupStatus status = source.backups().status(); // an engine without backups fails before any file is created
+        // Called first, so that an engine without backup support fails before any file is created.
+        BackupStatus status = source.backups().status();
         try (Closeable lock = store.lock()) {
             List<String> warnings = new ArrayList<>();
             BackupManifest manifest = copy(Objects.requireNonNullElse(status.restoreId(), ""), warnings);
@@ -114,7 +115,7 @@ public final class BackupWriter {
                     return manifest.shards().size() == shardCount ? manifest : null;
                 }
             } catch (IOException unreadable) {
-                // pruning reports it
+                // skip this backup; pruning reports the unreadable manifest
             }
         }
         return null;
@@ -124,7 +125,7 @@ public final class BackupWriter {
         BackupSummary summary = manifest.summary(store);
         List<String> pruned = List.of();
         try {
-            // A corrupt backup must not push out the ones that still have the data.
+            // Prune nothing after a corrupt backup, because older backups may still have the intact data.
             pruned = new BackupCatalog(store).prune(summary.corrupt() ? 0 : keep, manifest.series());
         } catch (IOException e) {
             warnings.add("old backups were not pruned: " + e.getMessage());

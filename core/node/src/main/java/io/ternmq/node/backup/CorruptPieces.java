@@ -21,7 +21,10 @@ final class CorruptPieces {
     private static final int SAMPLE_DIVISOR = 16;
     private static final long SAMPLE_BYTES_MIN = 32L * 1024 * 1024;
 
-    /** Small enough to be read before a bucket's lock expires, even at the lowest rate limit. */
+    /**
+     * The most bytes of the previous backup that are spot-checked. That much can be read before a bucket's lock
+     * expires, even at the lowest rate limit.
+     */
     private static final long SAMPLE_BYTES_MAX = 256L * 1024 * 1024;
 
     private final BackupStore store;
@@ -50,7 +53,10 @@ final class CorruptPieces {
                 .toList();
     }
 
-    /** Reads the marked pieces and a sample of the previous backup's, and removes the corrupt ones from the map. */
+    /**
+     * Verifies the pieces that are marked as corrupt and a sample of the previous backup's pieces. Removes the corrupt
+     * ones from {@code stored}.
+     */
     void exclude(Map<String, Long> stored, BackupPacer pacer) throws IOException {
         Set<String> names = new LinkedHashSet<>(marked(stored.keySet()));
         names.addAll(sample());

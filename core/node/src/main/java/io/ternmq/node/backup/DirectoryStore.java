@@ -76,7 +76,7 @@ final class DirectoryStore implements BackupStore {
                     sizes.put(name, file.size());
                 } catch (NoSuchFileException pruned) {
                     // deleted since the listing
-                } catch (AccessDeniedException foreign) { // such as a marker from a verification as root
+                } catch (AccessDeniedException foreign) { // e.g. a marker file that root created
                     sizes.put(name, -1L);
                 }
             }

@@ -52,7 +52,7 @@ final class LogPins implements AutoCloseable {
         Shard source = shard.broker().shard();
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             long start = source.stats().startPosition();
-            // The command confirms the leadership, and commits the offsets and everything decided before it.
+            // This command confirms leadership, and commits the consumer offsets and all earlier changes.
             long timeMs = new ShardAccess(shard.broker())
                     .<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
                         decision.progress().requestFlush();
@@ -64,7 +64,8 @@ final class LogPins implements AutoCloseable {
             } catch (IOException e) {
                 throw unreadable(e);
             }
-            // If the log start has moved, a segment may be gone before the record that deletes it is committed.
+            // Retry if the log start has moved: a segment may already be gone although its deletion is not committed
+            // yet.
             if (source.stats().startPosition() == start) {
                 return describe(add(log), log, timeMs);
             }

@@ -174,7 +174,7 @@ public final class Restore {
         }
     }
 
-    /** The marker must exist. It is deleted at the end. */
+    /** Writes the restored files. The marker of an incomplete restore must already exist, and is deleted at the end. */
     List<String> write(LogDirectory root, Options options) throws IOException {
         BufferAccess.open();
         root.fsync();

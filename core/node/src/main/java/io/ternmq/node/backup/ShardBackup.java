@@ -143,7 +143,8 @@ final class ShardBackup {
         long first = Math.min(start, startOf(bases.values()));
         Stream.concat(shared == null ? Stream.empty() : shared.log().stream(), copied.values().stream())
                 .filter(piece -> piece.end() > first && piece.isIn(stored))
-                .filter(piece -> !piece.isCorrupt() || piece.end() <= start) // it may have been repaired since
+                // Copy a corrupt range again if the log still has it, because it may have been repaired since.
+                .filter(piece -> !piece.isCorrupt() || piece.end() <= start)
                 .filter(piece -> !overlaps(pieces, piece))
                 .forEach(piece -> pieces.put(piece.position(), piece));
         addBases(log, first, shared, bases);
@@ -153,7 +154,8 @@ final class ShardBackup {
                 missing.stream().mapToLong(range -> range.end() - range.begin()).sum();
         long bytesBefore = copiedBytes;
         listener.onProgress(0, totalBytes);
-        // A lost piece is copied with its old bounds, and so its old name, which repairs the older backups too.
+        // A lost piece is copied again with its old bounds. It thus gets its old name, which also repairs the older
+        // backups.
         NavigableSet<Long> ends = new TreeSet<>(List.of(Long.MAX_VALUE));
         if (shared != null) {
             shared.log().stream().filter(piece -> !piece.isCorrupt()).forEach(piece -> ends.add(piece.end()));

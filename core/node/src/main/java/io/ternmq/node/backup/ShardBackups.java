@@ -38,7 +38,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
      */
     private static final SettingKey LAST_OWN = new SettingKey(SettingKey.BACKUP, "last-own");
 
-    /** A destination that does not respond must not occupy every admin thread. */
+    /** The limit on concurrent listings, so that an unresponsive destination cannot occupy every admin thread. */
     private static final int LISTINGS_MAX = 2;
 
     private static final long CHECK_MS_MAX = TimeUnit.SECONDS.toMillis(30);
@@ -61,7 +61,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
 
     private record Run(Thread thread, BackupPacer pacer) {}
 
-    /** @param owner supplies the whole server with all rights */
+    /** @param owner supplies the admin interface of the whole server, with all permissions */
     public ShardBackups(LocalShard shard, BackupSettings settings, Supplier<ServerAdmin> owner) {
         this.shard = shard;
         this.settings = settings;
@@ -76,7 +76,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         }
     }
 
-    /** Returns the time between checks, which divides the interval. */
+    /** Returns how often to check whether a backup is due. The result divides the backup interval. */
     static long checkMs(long intervalMs) {
         return intervalMs / ((intervalMs - 1) / CHECK_MS_MAX + 1);
     }
@@ -192,7 +192,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     backup.copiedBytes(),
                     backup.bytes());
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
-            // Set even if the log cannot record the backup, because rapid repeats would prune the older backups.
+            // Pause even if storing the backup time fails, because rapid repeats would prune the older backups.
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
             put(LAST_OWN, Long.toString(startMs));
         } catch (InterruptedIOException stopped) {

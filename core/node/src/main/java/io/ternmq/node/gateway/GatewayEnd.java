@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The end of a tunnel at a gateway. It connects to the shard's leader, and ignores the address that it is given. */
 final class GatewayEnd extends TunnelEnd {
 
-    /** Longer than a call waits for a leader. */
+    /** The connect timeout. It is longer than the time for which a call waits for a leader. */
     private static final long CONNECT_MS_MAX = 10_000;
 
     private static final long BUSY_RETRY_MS = 20;
@@ -81,7 +81,7 @@ final class GatewayEnd extends TunnelEnd {
             }
             isSending = true;
             call(new GatewayRequest.SendFromGateway(open.id(), chunk), isRead -> {
-                // If the tunnel has ended, the next receive says so, after the last responses.
+                // The result is ignored: if the tunnel has ended, a receive reports that after the last responses.
                 flushed.removeBytes(chunk.length);
                 isSending = false;
                 resumeWriting();
@@ -129,7 +129,10 @@ final class GatewayEnd extends TunnelEnd {
         closeLeaderEnd();
     }
 
-    /** The request is lost only if the link to the leader fails, in which case the leader closes its end anyway. */
+    /**
+     * Asks the leader to close its end of the tunnel. The request is lost only if the link to the leader fails, in
+     * which case the leader closes its end anyway.
+     */
     private void closeLeaderEnd() {
         var request = new GatewayRequest.DisconnectGateway(open.id());
         var unused = shard.call(caller, request, Callback.of(done -> {}, failure -> {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
 sealed interface GatewayRequest {
 
-    /** The result is false if the adapter rejected the connection. */
+    /** Opens a tunnel. The result is false if the protocol adapter rejected the connection. */
     record ConnectGateway(long id, String protocol, ShardDialer.Origin origin)
             implements GatewayRequest, ShardRequest<Boolean> {
 

@@ -15,12 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderEnd extends TunnelEnd {
 
-    /** The position to pass if the sender does not count its bytes. */
+    /** The {@code position} argument of {@link #offer} for a sender that does not count its bytes. */
     static final long NEXT_POSITION = Long.MIN_VALUE;
 
-    /**
-     * How many unsent bytes can still be read after the close, as from a socket's buffer. Enough for a final response.
-     */
+    /** How many unsent bytes the client can still fetch after the channel has closed. Enough for a final response. */
     private static final int LAST_BYTES_MAX = 8 * 1024;
 
     private @Nullable Consumer<Boolean> whenOpened;
@@ -60,7 +58,8 @@ final class LeaderEnd extends TunnelEnd {
     void offer(long position, byte[] bytes, boolean isLast, Runnable done) {
         boolean hasGap = position != NEXT_POSITION && position != offeredBytes;
         offeredBytes += bytes.length;
-        deliverUnread(); // the last write does not wait for the one before it
+        // The previous bytes may still be unread, because a client's final write is sent without waiting for them.
+        deliverUnread();
         unread = hasGap ? NO_BYTES : bytes;
         whenRead = done;
         if (isLast || hasGap) {
@@ -90,7 +89,8 @@ final class LeaderEnd extends TunnelEnd {
         wantsBytes = true;
         reportOpened(true);
         if (whenRead != null) {
-            eventLoop().execute(this::deliverIfWanted); // not from within the handler that resumes reading
+            // Deferred, so that the bytes are not delivered from within the handler that resumes reading.
+            eventLoop().execute(this::deliverIfWanted);
         }
     }
 
@@ -140,12 +140,13 @@ final class LeaderEnd extends TunnelEnd {
             poller = null;
         }
         isRemoving = true;
-        flushed.removeBytes(bytes.length); // may report writability, upon which the handlers may write or close
+        // This may fire a writability event, in which handlers may write or close the channel.
+        flushed.removeBytes(bytes.length);
         isRemoving = false;
         if (bytes.length > 0) {
             next.accept(new Tunnels.Chunk(bytes, flushed.totalPendingWriteBytes(), false));
         } else if (!flushed.isEmpty() && isOpen() && pollBytesMax > 0) {
-            doWrite(flushed); // a listener of an empty write has flushed more
+            doWrite(flushed); // the listener of a completed empty write has flushed more bytes
         }
     }
 

@@ -31,7 +31,7 @@ public final class ReplicaReads {
 
     private static final long OFFER_MS = 500;
 
-    /** After a failed read, this many offers report the replica as unreadable. */
+    /** After a failed read, the replica is reported as unreadable in this many of the periodic offers to the leader. */
     private static final int OFFERS_AFTER_FAILURE = 20;
 
     private final Node node;
@@ -100,8 +100,9 @@ public final class ReplicaReads {
                 lagMin,
                 log == null || isSuspended ? 0 : log.committedPosition(),
                 unreportedCounts.getAndSet(shard, 0));
+        // The result is ignored: if this offer is lost, the next one replaces it.
         var unused =
-                node.callAsync(handle, node.internalCaller(), new OfferReads(offer)); // the next replaces a lost one
+                node.callAsync(handle, node.internalCaller(), new OfferReads(offer));
     }
 
     private @Nullable CommitLog followerLog(int shard) {

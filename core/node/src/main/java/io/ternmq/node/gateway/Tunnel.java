@@ -127,7 +127,10 @@ public final class Tunnel implements Caller {
         return request;
     }
 
-    /** Asks for a large chunk only if its bytes are waiting, so that an idle tunnel holds no memory. */
+    /**
+     * Fetches the next chunk from the server. Requests a large chunk only if that many bytes are waiting, so that an
+     * idle tunnel holds no memory.
+     */
     private void read(long waitingBytes) {
         if (isClosing) {
             return;

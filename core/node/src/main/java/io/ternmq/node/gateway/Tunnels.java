@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the tunnels to one local shard to its protocol adapters, which limit their number. Thread-safe. */
+/**
+ * Accepts the tunnels that end at one local shard, and hands them to the protocol adapters. The adapters limit the
+ * number of tunnels. Thread-safe.
+ */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public final class Tunnels implements AutoCloseable {
     /** The protocol name of the tunnels that a {@link Tunnel} opens. */
@@ -52,14 +55,16 @@ public final class Tunnels implements AutoCloseable {
         static final Chunk END = new Chunk(TunnelEnd.NO_BYTES, 0, true);
     }
 
-    /** @param opener counts as open while the client's node is connected */
+    /** @param opener the client that opened the tunnel; it reports itself as open while its node is connected */
     private record Opened(String protocol, Client opener, LeaderEnd end) {}
 
     private Tunnels(Node node) {
         this.node = node;
     }
 
-    /** Lets the node's shards accept tunnels and followers' offers to serve reads. */
+    /**
+     * Registers the requests by which the node's shards accept tunnels, and by which followers offer to serve reads.
+     */
     public static void register(Node node) {
         node.register(GatewayRequest.class, TunnelRequest.class, ReplicaReads.OfferReads.class);
         node.provide(Tunnels.class, shard -> new Tunnels(node));
@@ -114,7 +119,7 @@ public final class Tunnels implements AutoCloseable {
             end.attr(CERTIFICATE).set(peer.certificate);
         }
         adapter.accept(end);
-        // Random, so that a request for a former leader's tunnel finds none here.
+        // The id is random, so that a request meant for a former leader's tunnel matches no tunnel here.
         long id = ThreadLocalRandom.current().nextLong();
         open.put(id, new Opened(MQTT, opener, end));
         scheduleSweep();

@@ -31,7 +31,7 @@ public final class Messaging {
     private final Node node;
     private final RoundRobin receiveTurns = new RoundRobin();
 
-    /** Also makes the node serve the messaging requests of other nodes. */
+    /** Creates the service, and registers the messaging requests that other nodes may send to this node. */
     public Messaging(Node node) {
         this.node = node;
         this.router = node.router();
@@ -49,7 +49,9 @@ public final class Messaging {
         return node;
     }
 
-    /** Returns the view for clients that address a shard themselves, as RocketMQ's do. */
+    /**
+     * Returns the messaging service of one shard, for clients that choose the shard themselves, as RocketMQ clients do.
+     */
     public ShardMessaging on(LocalShard shard) {
         return ShardMessaging.of(shard);
     }
@@ -153,7 +155,11 @@ public final class Messaging {
         settle(caller, lease, settlement, null, callback);
     }
 
-    /** @param member stays listed in the lease's group for another minute; may be null */
+    /**
+     * Settles a leased message, for example by acknowledging it.
+     *
+     * @param member the consumer to list as a member of the lease's group for another minute; may be null
+     */
     public void settle(
             Caller caller,
             LeaseId lease,

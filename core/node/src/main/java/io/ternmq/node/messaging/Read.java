@@ -18,7 +18,7 @@ public final class Read {
     private long waitMs;
     private long committed = OffsetReadRequest.NOTHING_COMMITTED;
 
-    /** Asks for one message, without waiting. */
+    /** Creates a read of one message that does not wait. */
     public Read(Profile profile, String group, TopicSubscription subscription, int partition, long offset) {
         this.profile = profile;
         this.group = group;
@@ -33,7 +33,7 @@ public final class Read {
         return this;
     }
 
-    /** A single message may exceed the limit. */
+    /** Sets the limit on the total size. A single message may exceed it. */
     public Read bytes(int requested) {
         bytes = Math.max(1, Math.min(requested, profile.readBytesMax));
         return this;

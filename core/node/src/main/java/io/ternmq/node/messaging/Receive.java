@@ -20,13 +20,19 @@ public final class Receive {
 
     private static final int BULK_COUNT_MAX = 2_048;
 
-    /** Slightly below the size that makes a connection unwritable, so that one response does not delay the next. */
+    /**
+     * The size limit of a bulk receive. It is slightly below the size that makes a connection unwritable, so that one
+     * response does not delay the next.
+     */
     private static final int BULK_BYTES_MAX = 480 << 10;
 
-    /** This limit and the next are for a client that asks for more than {@link #BULK_COUNT_MAX} short records. */
+    /** The count limit for a client that requests more than {@link #BULK_COUNT_MAX} records in the compact form. */
     private static final int COMPACT_COUNT_MAX = 4_096;
 
-    /** In stored bytes; a connection's default share of the response memory. */
+    /**
+     * The size limit, in stored bytes, that goes with {@link #COMPACT_COUNT_MAX}. It equals a connection's default
+     * share of the response memory.
+     */
     private static final int COMPACT_BYTES_MAX = 768 << 10;
 
     private final Profile profile;
@@ -36,7 +42,7 @@ public final class Receive {
     private long waitMs;
     private long leaseMs = LEASE_MS_DEFAULT;
 
-    // for a ShardSession only
+    // options that only ShardSession uses
     private int partition = ANY_PARTITION;
     private int bytesMax;
     private boolean ordered;
@@ -45,7 +51,7 @@ public final class Receive {
     private @Nullable Renewal renewal;
     private @Nullable String attemptId;
 
-    // for Messaging only
+    // options that only Messaging uses
     private boolean renewsWhileOpen;
     private @Nullable PollingMember member;
     private IntPredicate shards = shard -> true;
@@ -57,7 +63,7 @@ public final class Receive {
         this.bytesMax = profile.leaseBytesMax;
     }
 
-    /** Asks for one message, without waiting. */
+    /** Creates a receive of one message that does not wait. */
     public static Receive of(Profile profile, String group, TopicSubscription subscription) {
         return new Receive(profile, group, subscription);
     }
@@ -70,8 +76,9 @@ public final class Receive {
     /**
      * Like {@link #count}, with higher limits than the profile's, for a client that is draining a backlog.
      *
-     * @param isCompact whether records are sent in the short form, whose size is unknown until they are read. Such a
-     *     client asks for more than 2,048 only if so many of its recent messages would make a small response.
+     * @param isCompact whether records are sent in the compact form, whose size is unknown until they are read. Such a
+     *     client requests more than 2,048 records only if its recent messages were small enough to keep the response
+     *     small.
      */
     public Receive bulk(int requested, boolean isCompact) {
         boolean areSmall = isCompact && requested > BULK_COUNT_MAX;

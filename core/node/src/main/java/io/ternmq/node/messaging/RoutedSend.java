@@ -84,8 +84,8 @@ final class RoutedSend implements Callback<Sent> {
 
     private void storeIn(ShardHandle target) {
         shard = target;
-        // A shard other than the metadata shard would create the topic with settings that differ from the metadata
-        // shard's.
+        // Only the metadata shard auto-creates the topic, unless the send names a shard. Another shard would create it
+        // with different settings.
         boolean mayCreate = send.profile().createsTopics() && (target.number() == 0 || send.broker() != null);
         var unused = target.call(caller, new StoreMessages(send, mayCreate), this);
     }

@@ -9,7 +9,7 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** @param member stays listed in the lease's group for another minute; may be null */
+/** @param member the consumer to list as a member of the lease's group for another minute; may be null */
 record SettleLease(
         LeaseId lease, Settlement settlement, @Nullable PollingMember member) implements ShardRequest<ChangedLease> {
     @Override

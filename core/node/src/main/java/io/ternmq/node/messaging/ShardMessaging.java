@@ -69,7 +69,7 @@ public final class ShardMessaging {
         return routes;
     }
 
-    /** Returns the account for state that ends with this leadership. */
+    /** Returns the memory account for state that is discarded when this node stops leading the shard. */
     public MemoryAccount memory() {
         return broker.memory();
     }

@@ -143,7 +143,7 @@ public final class ShardSession {
         services.consume.settlements().settle(client, lease, settlement, callback);
     }
 
-    /** The results are in the order of the leases. */
+    /** Settles the leases. The results are in the same order as the leases. */
     public void settle(List<LeaseHandle> leases, Settlement settlement, Callback<List<Settlement.Result>> callback) {
         services.consume.settlements().settle(client, leases, settlement, callback);
     }
@@ -176,7 +176,9 @@ public final class ShardSession {
         GroupConfig unused = services.rules.group(group);
     }
 
-    /** A member's commit has no effect while other members consume the partition by lease. */
+    /**
+     * Commits the group's offset. A member's commit has no effect while other members consume the partition by lease.
+     */
     public void commit(String group, String topic, int partition, long offset, Callback<Long> callback) {
         offsets()
                 .commit(
@@ -185,12 +187,15 @@ public final class ShardSession {
                         callback.after(done -> callback.onSuccess(offset)));
     }
 
-    /** The result may be {@link #NONE}. */
+    /** Fetches the group's committed offset, or {@link #NONE} if it has none. */
     public void committed(String group, String topic, int partition, Callback<Long> callback) {
         offsets().committed(client, group, topic, partition, callback);
     }
 
-    /** Returns whether a group without an offset starts at the first message, whatever its client prefers. */
+    /**
+     * Returns whether the partition's first message is recent. If so, a group without an offset starts at that message,
+     * whatever start position its client requests.
+     */
     public boolean isFirstMessageRecent(String topic, int partition) {
         return offsets().isFirstMessageRecent(topic, partition);
     }

@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  * topic takes only one request. Confined to the caller's event loop.
  */
 final class ShardedReceive {
-    /** A cancelled watch stays in its shard until it expires, so watches are short and repeated. */
+    /**
+     * The longest duration of one long poll (watch). Polls are short and repeated, because a cancelled one stays in its
+     * shard until it expires.
+     */
     private static final long WATCH_MS_MAX = 5_000;
     /** The pause before asking a shard again if it keeps responding immediately without messages. */
     private static final long PAUSE_MS = 20;
 
     private static final long REJECTED_PAUSE_MS = 100;
-    /** How long after the deadline a silent shard may delay the result. */
+    /** How long after the deadline to keep waiting for a shard that has not responded. */
     private static final long GRACE_MS = 1_000;
 
     private static final long TICK_MS = 250;
@@ -164,7 +167,9 @@ final class ShardedReceive {
             }
         }
 
-        /** A single shard needs no watch: the lease request itself waits. */
+        /**
+         * Long-polls this shard for messages. If it is the only shard, leases directly, and the lease request waits.
+         */
         private void watch() {
             if (sources.size() == 1) {
                 lease();
@@ -230,7 +235,7 @@ final class ShardedReceive {
                 this.next = next;
             }
 
-            /** Returns false if this step has ended already. */
+            /** Ends this step. Returns false if it had already ended. */
             private boolean end() {
                 if (step != this) {
                     return false;

@@ -102,8 +102,8 @@ public final class TopicRoutes {
     }
 
     /**
-     * Returns the other shards' parts. All their retired partitions count as readable, empty or not. The template topic
-     * has none, since its route only leads to topic creation.
+     * Returns the topic's routes in the other shards. All their retired partitions count as readable, even empty ones.
+     * Empty for the template topic, whose route is used only to auto-create topics.
      */
     public List<ShardRoute> others(String name) {
         if (name.equals(Names.TEMPLATE_TOPIC)) {

@@ -146,7 +146,7 @@ public final class AtomicBatch {
         if (keys.length == 0) {
             return append(queue, entry, Map.of())::queueOffset;
         }
-        // When a record is moved, only the keys in its own properties are indexed again.
+        // Also store the keys as a property: when compaction moves a record, it re-indexes only the keys found there.
         List<String> words = LongStream.of(keys).mapToObj(LocalReads::word).toList();
         long[] hashes =
                 words.stream().mapToLong(word -> KeyHash.of(queue, word)).toArray();

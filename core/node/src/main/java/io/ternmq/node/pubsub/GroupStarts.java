@@ -62,8 +62,8 @@ public final class GroupStarts {
                 positions.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
             }
         }
-        // If the group has already started, a shard without offsets received the topic later, so nothing may be
-        // skipped.
+        // Store the end positions only for a group that has not started. Otherwise, a shard without offsets got the
+        // topic after the group started, and none of its messages may be skipped.
         batch.ifNotStarted(group, topic, positions);
         batch.startGroup(group, topic, Decision::nextOffset);
     }

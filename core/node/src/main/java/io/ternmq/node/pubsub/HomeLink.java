@@ -76,11 +76,11 @@ final class HomeLink {
     private @Nullable Runnable awaiting;
 
     private enum State {
-        /** The shard has no rows. The first write opens the link. */
+        /** The target shard has no MQTT rows yet. The first write opens the link. */
         UNUSED,
         OPENING,
         OPEN,
-        /** The epoch has ended. The link is opened again once its writes have completed. */
+        /** The epoch has ended. The link is reopened once the writes in flight have completed. */
         DRAINING,
         /** Opening failed, and is repeated after a delay or by the next write. */
         FAILED
@@ -201,7 +201,7 @@ final class HomeLink {
         private final Map<String, String> rows = new HashMap<>();
 
         void onFenced(Long current) {
-            // The shard knows a higher epoch, so the metadata shard lost the end of its log in a forced recovery.
+            // If the target shard has a higher epoch, a forced recovery has lost the end of the metadata shard's log.
             if (current > epoch) {
                 epoch = current;
                 open();
@@ -239,7 +239,8 @@ final class HomeLink {
             if (context.isOpen()) {
                 warnings.warn("open", "MQTT clients cannot publish to " + shard.brokerName() + " for now: " + detail);
             }
-            if (!wasLoaded) { // Subscribers get the retained messages from this node's replica instead.
+            // The rows were never loaded, so serve retained messages from this node's replica instead.
+            if (!wasLoaded) {
                 listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
             }
             state = State.FAILED;
@@ -337,7 +338,7 @@ final class HomeLink {
 
         @Override
         public void onRejected(RejectedException rejection) {
-            // A full link or mailbox rejects at once, and the publisher repeats the write later.
+            // An immediate BUSY means that the link or the shard's command queue is full. The publisher retries later.
             boolean isOverloaded = isBeingSent && rejection.errorCode() == ErrorCode.BUSY;
             if (rejection.errorCode() == ErrorCode.STOPPED || isOverloaded) {
                 interrupt();

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * earlier write that was lost. Thread-safe.
  */
 final class HomeShard {
-    /** The epoch of writes to the metadata shard, whose leader is the only writer. */
+    /**
+     * The placeholder epoch for writes to the metadata shard. They need no fencing, because its leader is the only
+     * writer.
+     */
     static final long UNFENCED = -1;
 
     private static final String EPOCH = "epoch";
@@ -207,7 +210,7 @@ final class HomeShard {
                 appended);
     }
 
-    /** Stores one message for each payload. For the metadata shard, whose writes need no epoch. */
+    /** Stores one message for each payload. Only for the metadata shard, whose writes need no epoch. */
     void appendAll(Client client, Publication common, List<byte[]> payloads, Callback<HomeChange.HomeResult> callback) {
         producing.send(
                 new PublishingClient(client, common.bornHost()),

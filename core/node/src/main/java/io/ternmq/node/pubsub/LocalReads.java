@@ -21,9 +21,9 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records of the metadata shard's internal topics, blocking on a cold disk. An instance belongs to one thread.
- * The event loop reads only a few small records, to keep a lookup and its decision in one task; for larger reads, see
- * {@link StateStore#offload}.
+ * Reads records of the metadata shard's internal topics, and blocks if they are not in the page cache. An instance
+ * belongs to one thread. The event loop may read a few small records itself, so that it can act on a lookup within the
+ * same task. For larger reads, see {@link StateStore#offload}.
  */
 public final class LocalReads {
     private static final int MOVED_CANDIDATES_MAX = 1_000_000;
@@ -106,7 +106,7 @@ public final class LocalReads {
         return known == null ? null : readAt(known, position, MessageRecord::body);
     }
 
-    /** Reads the record, also if it has been moved. */
+    /** Reads the record that was first stored at the position, even if compaction has moved it since. */
     private <T> @Nullable T readAt(Topic topic, long position, Function<MessageRecord, T> field) {
         return read(topic.name(), null, field, sink -> {
             LogReader reader = shard().reader();
@@ -145,7 +145,7 @@ public final class LocalReads {
 
     /**
      * Returns the positions at which a queue's entries with the key were first stored, in any order and possibly
-     * repeated. They include the newest {@code countMax}, and rarely a record with another key.
+     * repeated. The result includes the newest {@code countMax} entries, and in rare cases a record with another key.
      *
      * @param fromMs no entry that was stored before this time is needed
      * @param fromPosition the lowest position to return
@@ -157,7 +157,8 @@ public final class LocalReads {
         if (known == null) {
             return positions;
         }
-        // The index orders entries by their last move, so old entries may come before the newest.
+        // The key index treats an entry that compaction has moved as new, so old entries may be found before the
+        // newest.
         boolean hasMoved = hasMoved(known);
         int candidatesMax = hasMoved ? MOVED_CANDIDATES_MAX : countMax;
         LongArrayList candidates = new LongArrayList();
@@ -183,7 +184,7 @@ public final class LocalReads {
         return shard().queues().movedEnd(queue.queueNo(0)) > 0;
     }
 
-    /** Returns a key as a word of the {@code KEYS} property. */
+    /** Formats a key for the space-separated {@code KEYS} property. */
     static String word(long key) {
         return Long.toUnsignedString(key, Character.MAX_RADIX);
     }

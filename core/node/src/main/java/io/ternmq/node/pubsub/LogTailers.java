@@ -34,7 +34,9 @@ public final class LogTailers<M extends TailedMessage> {
 
     private static final int OFFSETS_PER_BATCH = 2_048;
 
-    /** A first level that has no topic, so that a filter with it selects only the common topics. */
+    /**
+     * A first topic level that matches no broker topic. A filter that starts with it selects only the common topics.
+     */
     private static final String NO_TOPIC = "$";
 
     private final PubSubContext context;
@@ -52,7 +54,7 @@ public final class LogTailers<M extends TailedMessage> {
     private final QueueSet dirtyQueues = new QueueSet();
 
     private final List<PeerShardTailer<M>> peerShards;
-    /** The ids of the applications' topics whose creation has been handled. */
+    /** The ids, by name, of the application topics that {@link #announce} has already handled. */
     private final Map<String, Integer> announced = new HashMap<>();
 
     /** The first topic levels that are tailed for parked sessions, until the next restart. */

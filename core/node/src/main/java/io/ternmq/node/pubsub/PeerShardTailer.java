@@ -26,10 +26,10 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private static final String CHECKPOINT_PREFIX = "followed/";
     private static final long POLL_MS = 10;
 
-    /** Remote nodes are polled less often. */
+    /** The poll interval for a shard without a local replica, which is polled less often. */
     private static final long REMOTE_POLL_MS = 50;
 
-    /** Each poll scans all tailed queues, so the interval grows with their number. */
+    /** Each poll scans all tailed queues, so the poll interval grows by 1 ms for this many queues. */
     private static final int QUEUES_PER_MS = 1_000;
 
     private static final long RETRY_MS = 500;
@@ -51,7 +51,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private long checkpointedTo = UNKNOWN;
     private boolean isRunning;
 
-    /** Null between reads. */
+    /** The chunk that is being read or processed; null between reads. */
     private @Nullable TailChunk<M> chunk;
 
     /** True while messages are being routed; the checkpoint is then stored with them. */
@@ -166,7 +166,8 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         if (processedTo == UNKNOWN) {
             processedTo = position;
         }
-        // A follower learns of a commit only with the next batch or heartbeat, which is too late for an idle topic.
+        // Read from the leader if this replica lacks an acknowledged message. A follower learns of a commit only with
+        // the next batch or heartbeat, which would delay delivery on an idle topic.
         boolean asksLeader = processedTo != UNKNOWN && position <= processedTo && link.acknowledgedTo() > processedTo;
         if ((position == processedTo && !asksLeader) || !mayRead.getAsBoolean()) {
             idle(POLL_MS);
@@ -233,7 +234,8 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         if (end == PeerShardReader.NOT_OPEN) {
             retry(RETRY_MS);
         } else if (messages.isEmpty()) {
-            if (end < processedTo) { // A quorum was lost permanently, and the tail of the log with it.
+            // A forced recovery after the loss of a quorum has dropped the tail of the log.
+            if (end < processedTo) {
                 LOG.warn(
                         "The log of shard {} was truncated; MQTT delivery continues from its new end",
                         replica.number());
@@ -272,7 +274,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         checkpoint(MessageLocation.position(last.location()) + 1, batch);
     }
 
-    /** Adds the checkpoint to the batch, unless a routing step has stored a later one. */
+    /** Adds the checkpoint to the batch, unless a later one was already stored while messages were being routed. */
     void checkpoint(AtomicBatch batch) {
         if (!isChunkCheckpointed && processedTo != UNKNOWN) {
             checkpoint(processedTo, batch);

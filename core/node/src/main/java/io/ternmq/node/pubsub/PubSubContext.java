@@ -50,7 +50,10 @@ final class PubSubContext implements Caller {
         var unused = eventLoop.schedule(unlessStopped(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
-    /** The event loop outlives this leadership, whose late callbacks must not reach the next leader. */
+    /**
+     * Wraps a task so that it does nothing once this context has stopped. The event loop outlives this leadership, and
+     * late callbacks must not affect the next leader.
+     */
     private Runnable unlessStopped(Runnable task) {
         return () -> {
             if (!isStopped) {
@@ -105,7 +108,7 @@ final class PubSubContext implements Caller {
         }
     }
 
-    /** The tasks that are already queued, such as last writes, still run. */
+    /** Closes the context. Tasks that are already queued, such as final writes, still run. */
     void close() {
         isClosed = true;
         schedule(1, () -> isStopped = true);

@@ -14,7 +14,9 @@ import java.util.Map;
 public final class PublicationBatch {
     private static final int BYTES_MAX = 64 * 1024;
 
-    /** At least what a message takes in the log besides its topic, its payload and the publication's properties. */
+    /**
+     * An upper bound on a message's size in the log, excluding its topic, its payload and the publication's properties.
+     */
     private static final int FIXED_BYTES = 256;
 
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
@@ -30,7 +32,8 @@ public final class PublicationBatch {
         this.home = home;
         this.client = client;
         this.common = common;
-        // Below both limits, so that no message is rejected for the size of another.
+        // Keep the whole batch within the record and command limits, so that one message cannot get the others
+        // rejected.
         this.freeBytes = Math.min(BYTES_MAX, Math.min(limits.recordBytesMax(), limits.commandBytesMax()));
         long chars = common.topic().length();
         for (Map.Entry<String, String> property : common.properties().entrySet()) {

@@ -86,7 +86,7 @@ final class PublicationRequest implements AtomicProduceRequest {
     @Override
     public void next(MessageFields message) {
         byte[] properties = encodedProperties();
-        // Without a key, the send would parse and format the properties a second time.
+        // Set the unique key here. Otherwise the send would parse and format the properties again to add one.
         UNIQUE_KEYS.get().next(publication.bornMs(), properties, properties.length - 1 - UniqueKeys.LENGTH);
         body.wrap(payloads.get(nextIndex++));
         message.bornTimestamp(publication.bornMs())
@@ -98,7 +98,8 @@ final class PublicationRequest implements AtomicProduceRequest {
         if (encoded == null) {
             Map<String, String> properties = publication.properties();
             Topic topic = catalog.topic(topic());
-            if (topic != null && topic.isCompacted()) { // Compaction then keeps the latest message of each name.
+            // Use the MQTT topic name as the key, so that compaction keeps the latest message of each name.
+            if (topic != null && topic.isCompacted()) {
                 properties = new LinkedHashMap<>(properties);
                 properties.put(PropertyNames.KEYS, publication.name());
             }

@@ -98,7 +98,10 @@ public final class History {
         lastMs = nowMs;
     }
 
-    /** Samples a queue that reports only rates. The counts since the last sample are estimated from them. */
+    /**
+     * Takes a sample from a message queue that reports only rates. The counts since the last sample are estimated from
+     * those rates.
+     */
     public void sampleRates(AdminAreas queue) {
         Page.Request all = Page.Request.first(Page.LIMIT_MAX);
         MonitorAdmin.Stats stats = queue.monitor().stats();

@@ -55,7 +55,7 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
         }
     }
 
-    /** Sums the lag of each group that has any, without its retries. */
+    /** Returns the total lag of each lagging group, excluding retry topics. */
     static Map<String, GroupLag> byGroup(AdminService adminService, List<Backlog.Lag> all) {
         Map<String, GroupLag> lags = new HashMap<>();
         for (Backlog.Lag lag : all) {

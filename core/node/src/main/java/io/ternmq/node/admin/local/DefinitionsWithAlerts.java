@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Adds alert channels and rules to the definitions of a queue. Admin threads only. */
+/** Adds alert channels and rules to the exported and imported definitions. Admin threads only. */
 public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) implements DefinitionAdmin {
 
     @Override

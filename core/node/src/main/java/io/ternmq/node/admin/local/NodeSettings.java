@@ -4,9 +4,9 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.SettingAdmin;
 import io.ternmq.protocol.access.SettingStore;
 
-/** The settings of a node. A server provides this service, because only it knows them. */
+/** Access to a node's settings. The server provides this service, because only the server knows the settings. */
 public interface NodeSettings {
-    /** For an embedded queue. */
+    /** Rejects all access; used by an embedded queue, which has no server settings. */
     NodeSettings NONE = store -> {
         throw AdminException.unsupported(
                 "settings: of an embedded queue (expected: of a server; an application configures its own queue)");

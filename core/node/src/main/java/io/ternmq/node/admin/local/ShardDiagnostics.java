@@ -120,11 +120,11 @@ public final class ShardDiagnostics {
                 shard.service(AdminExecutor.class).waitingCount());
     }
 
-    /** The messages or bytes of a period, and the requests that carried them. */
+    /** The traffic of one period: the sum of messages or bytes, and the number of requests that carried them. */
     public record Period(long sum, long requests, double perSecond) {}
 
     /**
-     * Returns a statistic of the last day, hour and minute; empty if RocketMQ has none of this name.
+     * Returns the named RocketMQ statistic for the last day, hour and minute; empty if the name is unknown.
      *
      * @param key a topic, or topic@group
      */

@@ -161,7 +161,10 @@ public final class ShardCalls {
         });
     }
 
-    /** The metadata shard goes last, because the others replicate topics and groups from it. */
+    /**
+     * Applies the change to all shards. The metadata shard goes last, because the others replicate topics and groups
+     * from it.
+     */
     private <T> List<Part<T>> applyEverywhere(Function<AdminAreas, T> change) {
         List<Part<T>> parts = each(shards.subList(1, shards.size()), (shard, admin) -> change.apply(admin));
         requireApplied(parts);
@@ -194,7 +197,7 @@ public final class ShardCalls {
         }
     }
 
-    /** Returns the rejection of an operation that concerns one shard but does not say which. */
+    /** Returns the error for a single-shard operation whose request does not name the shard. */
     AdminException shardRequired() {
         return AdminException.invalid("broker: missing (expected: one of "
                 + shards.stream().map(ShardHandle::brokerName).collect(Collectors.joining(", ")) + ")");
