@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A parsed cron expression, evaluated in local time. {@link CronTicks} adds the time zone. Immutable. */
 final class CronExpression {
-    /** The rarest date, February 29 on a given weekday, recurs within 40 years. */
+    /**
+     * How many years ahead to search for a match. The rarest date, February 29 on a given weekday, recurs within 40
+     * years.
+     */
     private static final int SEARCH_YEARS_MAX = 41;
 
     private static final Map<String, String> MACROS = Map.of(

@@ -81,7 +81,8 @@ record CronField(String name, int min, int max, int first, int period, List<Stri
             from = value(range.substring(0, dash));
             to = value(range.substring(dash + 1));
             if (min == 0 && from == period) {
-                from = 0; // Sunday is both 0 and 7, and at the start of a range it is the start of the week
+                // Sunday is both 0 and 7; use 0 at the start of a range
+                from = 0;
             }
         }
         if (to < from && period == 0) {
@@ -101,8 +102,9 @@ record CronField(String name, int min, int max, int first, int period, List<Stri
     }
 
     /**
-     * Parses a number within the given bounds. In the error message, {@code what} is the text that precedes the
-     * bounds.
+     * Parses a number within the given bounds.
+     *
+     * @param what describes the expected value in the error message
      */
     int number(String text, int lowest, int highest, String what) {
         int number = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : -1;

@@ -26,7 +26,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
     private static final int TIMES_MAX = 100;
     private static final long REQUEST_MS_MAX = 30_000;
 
-    /** How often a request is repeated because another process has changed its schedule. */
+    /** The maximum number of attempts for a request that conflicts with another process's changes to its schedule. */
     private static final int CONFLICTS_MAX = 100;
     /** The maximum sleep before the clock is checked again, since it may have been adjusted. */
     private static final long SLEEP_MS_MAX = 10_000;
@@ -164,7 +164,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
             try {
                 return request.apply(nowMs);
             } catch (ScheduleTable.StaleException e) {
-                LOG.debug("Retrying a request because its schedule was {}", e.getMessage());
+                LOG.debug("Retrying a schedule request after a conflict: {}", e.getMessage());
             } finally {
                 wakeAt(table.dueMs());
             }

@@ -39,7 +39,7 @@ public interface ScheduleStore {
     /** Rejects a topic that a schedule cannot send to. Any thread; does not block. */
     void checkTopic(String topic);
 
-    /** Returns all schedules by name, or nothing if no other process has changed them since the last call. */
+    /** Returns all schedules by name, or empty if no other process has changed any since the last call. */
     Optional<Map<String, Stored>> readIfChanged();
 
     boolean put(String name, Stored schedule);

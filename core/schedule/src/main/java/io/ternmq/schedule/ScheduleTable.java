@@ -126,7 +126,10 @@ final class ScheduleTable {
         }
     }
 
-    /** An interval without a start time starts now, unless it replaces the same interval. */
+    /**
+     * Sets the start time of an interval schedule that has none. It starts now, unless it replaces a schedule with the
+     * same interval, whose start time it then keeps.
+     */
     private static ScheduleDefinition withStartTime(
             ScheduleDefinition definition, @Nullable ActiveSchedule before, long nowMs) {
         if (!(definition.timing() instanceof Timing.Interval interval) || interval.startMs() != 0) {
@@ -198,9 +201,11 @@ final class ScheduleTable {
                 if (tickMs != Ticks.NEVER) {
                     sendTick(active, tickMs, nowMs);
                 }
-            } catch (AdminException | StaleException e) { // a refresh precedes the retry, and shows what was stored
+            } catch (AdminException | StaleException e) {
+                // The message may have been stored. The schedules are reloaded before the retry, which shows whether it
+                // was.
                 active.retryAt(nowMs + RETRY_MS, String.valueOf(e.getMessage()));
-            } catch (RuntimeException e) { // otherwise the other schedules would stop too
+            } catch (RuntimeException e) { // caught so that the other schedules keep running
                 LOG.error(
                         "Failed to send the message of schedule {}, retrying",
                         active.schedule().name(),

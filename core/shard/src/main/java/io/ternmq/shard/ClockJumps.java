@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ClockJumps {
     static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");
 
-    /** Beyond this count, the oldest gaps are merged. */
+    /** The maximum number of clock jumps (gaps) that are kept. Beyond it, the oldest ones are merged. */
     static final int GAPS_MAX = 32;
 
     /** Gaps shorter than the shortest retention time divided by this value are ignored. */
@@ -82,7 +82,8 @@ final class ClockJumps {
     }
 
     /**
-     * Sets whether gaps are kept beyond the server's retention time, because some topics keep their messages longer.
+     * Sets whether clock jumps are remembered for longer than the server's retention time. That is needed if some
+     * topics keep their messages longer.
      */
     void keepOldGaps(boolean keeps) {
         keepsOldGaps = keeps;

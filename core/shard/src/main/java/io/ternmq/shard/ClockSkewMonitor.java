@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * thread only.
  */
 final class ClockSkewMonitor {
-    /** Smaller differences are not reported. */
+    /** The largest lead of shard time over the wall clock that is not reported. */
     static final long AHEAD_MS_MAX = 5_000;
 
     static final long REPORT_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);

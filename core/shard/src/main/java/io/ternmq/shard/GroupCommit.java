@@ -23,9 +23,15 @@ final class GroupCommit {
 
     private static final int LONG_WAIT_WRITERS_MIN = 16;
     private static final int LONG_WAIT_COMMITS = 2;
-    /** After a slower commit, the usual wait is long enough. */
+    /**
+     * The longest commit duration at which a replicated batch uses the longer wait for producers. With slower commits,
+     * the normal wait is already long enough.
+     */
     private static final long FAST_COMMIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
-    /** A long wait has failed if the writers divided by this value are fewer than the arrivals during the commit. */
+    /**
+     * A long wait counts as failed if more than (producers in the batch / this value) commands arrive during the
+     * commit.
+     */
     private static final int LATE_WRITERS_DIVISOR = 8;
 
     static final int FAILED_LONG_WAITS_MAX = 4;
@@ -35,7 +41,7 @@ final class GroupCommit {
     private final boolean isReplicated;
     private long startNanos;
     private long lastNanos;
-    /** The shorter of the last two fsyncs, so that one stall is not followed by a wait as long. */
+    /** The shorter of the last two fsync durations, so that a single slow fsync does not cause an equally long wait. */
     private long usualNanos;
 
     private long acknowledgedNanos;

@@ -31,7 +31,7 @@ final class Housekeeping {
     private long progressDueMs;
     private long fsyncDueMs;
     private long checkpointDueMs = Long.MAX_VALUE;
-    /** The last offset record could not be written because the disk was full. */
+    /** Whether the last write of consumer offsets failed because the disk was full. */
     private boolean waitsForSpace;
 
     Housekeeping(

@@ -10,8 +10,8 @@ public final class OfflineSettings {
     private OfflineSettings() {}
 
     /**
-     * Appends a setting to a log that has no writer and is then closed without a checkpoint. The record reuses the
-     * previous entry's timestamp, so that the time since then still counts as downtime.
+     * Appends a setting to a log that has no writer. The log must then be closed without a checkpoint. The record
+     * reuses the previous entry's timestamp, so that the time since then still counts as downtime.
      */
     public static void put(CommitLog log, SettingKey key, String value) {
         SettingPut record = new SettingPut(key, value);

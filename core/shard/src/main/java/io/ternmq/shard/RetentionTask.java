@@ -100,7 +100,8 @@ final class RetentionTask {
 
     /** Call before the first message is appended. */
     void begin(Consumer<Command> executor) {
-        log.settleMovesNow(); // a follower may have applied a trim before it fsynced the copies
+        // As a follower, this node may have applied a trim before it fsynced the messages copied for that trim.
+        log.settleMovesNow();
         expiry.repair(executor);
     }
 

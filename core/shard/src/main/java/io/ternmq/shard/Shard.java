@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shard implements AutoCloseable {
     /**
-     * One iteration for the queued commands, one for the waiters they wake, and one to confirm that nothing is left.
+     * The maximum number of inline iterations: one for the queued commands, one for the waiters that they wake, and one
+     * to confirm that nothing is left.
      */
     private static final int INLINE_ITERATIONS = 3;
     /**
@@ -56,7 +57,7 @@ public final class Shard implements AutoCloseable {
      * event loop should read further requests instead of blocking on the fsync.
      */
     private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
-    /** The inline command limit of a replicated shard, because an event loop must never block on replication. */
+    /** A replicated shard executes no commands inline, because an event loop must never block on replication. */
     private static final int NO_COMMANDS = 0;
 
     private final CommitLog log;
@@ -136,8 +137,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Adopts the retention limits and the limits of in-flight and pending half messages. All other settings stay as
-     * they were. Thread-safe.
+     * Applies the given retention limits, in-flight message limit and pending half message limit. All other settings
+     * are ignored. Thread-safe.
      */
     public void setLimits(ShardSettings settings) {
         log.setRetention(settings.log().retention());

@@ -20,7 +20,7 @@ final class ShardClock {
      */
     private static final long SLOWDOWN_DIVISOR = 8;
 
-    /** Smaller differences count as normal clock slewing, not as a jump. */
+    /** The largest clock difference that counts as normal slewing rather than as a jump. */
     private static final long SLEW_MS_MAX = 1_000;
 
     private final EpochClock clock;

@@ -39,17 +39,23 @@ import org.jspecify.annotations.Nullable;
  * {@link #stats}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
  */
 final class ShardLoop {
-    /** Bounds the latency of the first command in a batch. */
+    /** The maximum number of commands per batch, which bounds the latency of the batch's first command. */
     private static final int BATCH_COUNT_MAX = 1_024;
     /** A batch ends with the command that reaches this size. */
     private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
-    /** A replicated batch is one Raft entry, so that its producers send again while the next one is replicated. */
+    /**
+     * The size limit of a replicated batch, which is kept to one Raft entry. The batch's producers can then send again
+     * while the next batch is being replicated.
+     */
     private static final long REPLICATED_BATCH_BYTES_MAX = 1_536 * 1024;
 
     /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
     private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Mailbox polls per commit duration while a slow commit gathers producers; spinning would occupy a core. */
+    /**
+     * When commits are slow, a batch that waits for more producers polls the mailbox this many times per commit
+     * duration. Spinning instead would occupy a core.
+     */
     private static final int GROUP_COMMIT_POLLS = 20;
 
     private static final long GROUP_COMMIT_PAUSE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
@@ -419,7 +425,7 @@ final class ShardLoop {
         return count;
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // the awaited producers may need this core
+    @SuppressWarnings("ThreadPriorityCheck") // yields the CPU to the producers that the batch is waiting for
     private void pause() {
         if (groupCommit.lastNanos() > FAST_FSYNC_NANOS) {
             LockSupport.parkNanos(Math.min(groupCommit.lastNanos() / GROUP_COMMIT_POLLS, GROUP_COMMIT_PAUSE_NANOS_MAX));

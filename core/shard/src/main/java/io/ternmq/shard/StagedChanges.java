@@ -19,7 +19,7 @@ final class StagedChanges {
 
     private int[] queueNos = new int[INITIAL_COUNT];
     private int[] tagHashes = new int[INITIAL_COUNT];
-    /** Consecutive messages of one queue and tag are one change. */
+    /** The number of messages in each change. Consecutive messages with the same queue and tag form one change. */
     private int[] messageCounts = new int[INITIAL_COUNT];
 
     private int count;

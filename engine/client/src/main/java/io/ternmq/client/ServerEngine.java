@@ -71,7 +71,10 @@ final class ServerEngine implements Engine {
      */
     private static final Duration PEER_START_GRACE = Duration.ofSeconds(1);
 
-    /** An admin request may scan a topic or wait for other nodes, so it gets more time than a send. */
+    /**
+     * The minimum timeout of an admin request. It is longer than for a send, because the request may scan a topic or
+     * wait for other nodes.
+     */
     private static final long ADMIN_TIMEOUT_MS_MIN = 30_000;
 
     private final EpochClock clock;

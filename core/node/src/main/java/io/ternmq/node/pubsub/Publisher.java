@@ -69,7 +69,10 @@ public final class Publisher {
         return shard == 0 || link(shard).isLoaded();
     }
 
-    /** Returns whether rows are being loaded. Neither this nor {@link #isLoaded} holds while a shard is unavailable. */
+    /**
+     * Returns whether rows are being loaded. While a shard is unavailable, both this and {@link #isLoaded} can be
+     * false.
+     */
     public boolean isLoading() {
         return links.stream().anyMatch(HomeLink::isLoading);
     }
@@ -97,7 +100,10 @@ public final class Publisher {
         return context.catalog().deletedTopics().positionOf(topic);
     }
 
-    /** Hashes over shards, not queues. Otherwise retained messages would have to move when queues are added. */
+    /**
+     * Returns the home shard of an MQTT topic name. The hash is over shards, not queues, so that retained messages need
+     * not move when queues are added.
+     */
     private int home(Topic topic, String name) {
         return links.isEmpty()
                         || !Partitioner.isUnified(context.catalog(), topic)
@@ -107,8 +113,9 @@ public final class Publisher {
     }
 
     /**
-     * Only the messages of one shard are in order. Sparkplug numbers an edge node's messages across all its topics,
-     * {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, so they must go to the same shard.
+     * Returns the key that selects the home shard, because messages are ordered only within a shard. Sparkplug numbers
+     * an edge node's messages across all its topics, {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, so those topics must
+     * share a key.
      */
     private static String orderingKey(String name) {
         List<String> levels = name.startsWith(SPARKPLUG) ? TopicFilter.split(name) : List.of();
@@ -161,10 +168,11 @@ public final class Publisher {
     }
 
     /**
-     * Returns an empty batch for publications that differ from this one only in their payloads, or null if each must be
-     * {@linkplain #publish published}, if only to be rejected. Submit it in the same turn of the event loop.
+     * Returns an empty batch for publications that differ from {@code common} only in their payloads. Submit the batch
+     * in the same turn of the event loop.
      *
-     * @param common neither retains nor has a receipt
+     * @param common a publication that is not retained and has no receipt
+     * @return null if each publication must go through {@link #publish} instead, for example to be rejected there
      */
     public @Nullable PublicationBatch newBatch(Principal user, String publisherId, Publication common) {
         Topic topic = context.catalog().topic(common.topic());
@@ -215,7 +223,10 @@ public final class Publisher {
         write(shard, new HomeChange.RemoveRetained(expected), callback);
     }
 
-    /** Removes the rows that pages have replaced, unless they have changed, and marks the shard as paged. */
+    /**
+     * Removes the rows of retained messages whose references have moved to the on-disk pages, and marks the shard as
+     * paged. A row that no longer has the expected value is kept.
+     */
     public void forgetRetained(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
         write(shard, new HomeChange.ForgetRetained(expected), callback);
     }

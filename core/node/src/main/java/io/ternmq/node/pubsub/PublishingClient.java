@@ -8,7 +8,10 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.Command;
 
-/** The server's own client with a publisher's address, which message records store as their born host. */
+/**
+ * The server's internal client, but with the address of an MQTT publisher. Message records store that address as their
+ * born host.
+ */
 record PublishingClient(Client server, HostAddress address) implements Client {
     @Override
     public String id() {

@@ -99,7 +99,9 @@ final class QueueReads<M extends TailedMessage> {
                 OffsetReadRequest.NOTHING_COMMITTED);
     }
 
-    /** Starts watching a partition. The caller sets its offset afterwards, so that no message is missed in between. */
+    /**
+     * Starts watching a partition. The caller must set the read offset after this call, so that no message is missed.
+     */
     void add(TailedTopic topic, int queueId) {
         topics.put(topic.queueNo(queueId), topic);
         watch.add(topic.queueNo(queueId));
@@ -203,7 +205,8 @@ final class QueueReads<M extends TailedMessage> {
         long end = first >= bound || !unresolved.isEmpty() ? 0 : Math.min(bound, first + ROUND_BYTES);
         runs.removeIf(run -> run.firstPosition >= end && keep(run));
         if (end == 0 && first != Long.MAX_VALUE && !isPollScheduled) {
-            // The watch has not reported this commit yet, and the drain above may have consumed its signal.
+            // Poll again shortly: the watch has not reported the commit of these messages yet, and the drain above may
+            // have consumed the watch's signal.
             isPollScheduled = true;
             context.later(BUSY_RETRY_MS, () -> {
                 isPollScheduled = false;
@@ -254,7 +257,10 @@ final class QueueReads<M extends TailedMessage> {
         }
     }
 
-    /** A queue without a stored offset was empty or did not exist when the subscription was created. */
+    /**
+     * Returns the callback that loads a queue's stored offset. If there is none, the queue was empty or did not exist
+     * when the subscription was created.
+     */
     private Callback<Long> offsetLoad(TailedTopic topic, int queueNo) {
         return Callback.of(
                 stored -> {
@@ -283,7 +289,7 @@ final class QueueReads<M extends TailedMessage> {
         failed.add(queueNo);
     }
 
-    /** The messages of one queue in a round. Their positions ascend. */
+    /** The messages that one round of reads takes from one queue, in ascending log position. */
     private static final class Run {
         private final TailedTopic topic;
         private final int queueId;
@@ -315,7 +321,10 @@ final class QueueReads<M extends TailedMessage> {
         }
     }
 
-    /** Reads its runs one after another, and stays active until their messages have been routed. */
+    /**
+     * One round of reads. It reads its queues one after another, and stays active until their messages have been
+     * routed.
+     */
     private final class Round implements ResponseCollector<RecordSink, OffsetReadResult>, TailSource {
         private final List<Run> runs;
         private final long end;
@@ -330,7 +339,7 @@ final class QueueReads<M extends TailedMessage> {
             this.end = end;
         }
 
-        /** Reentrant, because a read may complete synchronously. */
+        /** Continues the round's reads. Reentrant, because a read may complete synchronously. */
         void read() {
             needsRead = true;
             if (isReading) {
@@ -378,7 +387,8 @@ final class QueueReads<M extends TailedMessage> {
             MessageRecord record = new MessageRecord();
             return (buffer, at, length, offset) -> {
                 long position = record.wrap(buffer, at, length).position();
-                // Positions descend after a message that compaction has moved. The next round continues there.
+                // After a message that compaction has moved, the next message may have a lower log position. Stop
+                // there; the next round continues with that message.
                 run.isComplete = position >= chunk.end(end)
                         || (!run.positions.isEmpty() && position < run.positions.getLong(run.positions.size() - 1));
                 if (!run.isComplete) {
@@ -390,7 +400,9 @@ final class QueueReads<M extends TailedMessage> {
             };
         }
 
-        /** Called only after a read that found nothing or failed. A failure aborts the whole round. */
+        /**
+         * Nothing to discard: this is called only after a read that found nothing, or that failed and aborts the round.
+         */
         @Override
         public void discard() {}
 
@@ -409,7 +421,7 @@ final class QueueReads<M extends TailedMessage> {
             }
         }
 
-        /** If the topic was deleted, the retries end when the catalog reports the deletion. */
+        /** Retries the read later. If the topic was deleted, the retries end when the catalog reports the deletion. */
         @Override
         public void onRejected(RejectedException rejection) {
             if (rejection.errorCode() == ErrorCode.BUSY) {

@@ -18,8 +18,9 @@ public record RetainedRef(long location, int topicId) {
     private static final int DELETED_ID = -3;
 
     /**
-     * The key of the row that marks a shard whose references may have moved to the metadata shard's pages. Such a shard
-     * replaces a removed retained message's row with a tombstone, which hides the entry in the pages until that is removed.
+     * The key of the row that marks a shard as paged: its references to retained messages may have moved to on-disk
+     * pages in the metadata shard. When such a shard removes a retained message, it writes a tombstone row, which hides
+     * the entry in the pages until that entry is removed too.
      */
     public static final String PAGED_ROW = "retained-paged";
 

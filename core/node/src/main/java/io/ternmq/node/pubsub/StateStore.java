@@ -108,8 +108,8 @@ public final class StateStore {
     }
 
     /**
-     * Returns whether the first page may be written. In a cluster, the first call returns false and starts a check of
-     * the other nodes, so call it only when a page is needed.
+     * Returns whether the first page of an on-disk map may be written. In a cluster, the first call returns false and
+     * starts a check of the other nodes, so call it only when a page is needed.
      */
     public boolean mayBeginPaging() {
         return upgrade.isOpen();

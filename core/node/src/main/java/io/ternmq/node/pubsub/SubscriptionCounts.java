@@ -28,7 +28,7 @@ final class SubscriptionCounts implements TopicSelection {
 
     private volatile @Nullable Predicate<String> inPeerShards;
 
-    /** Every filter includes these. */
+    /** The topics that may hold messages of any MQTT first level, and that every filter therefore selects. */
     private final Set<String> commonTopics;
 
     SubscriptionCounts(Set<String> commonTopics) {

@@ -49,7 +49,7 @@ final class TailChunk<M extends TailedMessage> {
         add(record, record.position());
     }
 
-    /** @param origin the position where the message was first stored, which sessions refer to even after a move */
+    /** @param origin the position where the message was first stored; sessions use it even if the message has moved */
     void add(MessageRecord record, long origin) {
         if (record.position() >= cutPosition) {
             return;

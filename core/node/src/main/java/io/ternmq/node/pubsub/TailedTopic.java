@@ -38,7 +38,7 @@ final class TailedTopic {
         return topic.queueNo(queueId);
     }
 
-    /** Binary search: queue numbers increase with the partition. */
+    /** Returns the partition with this queue number, by binary search: queue numbers increase with the partition. */
     int queueId(int queueNo) {
         int low = 0;
         int high = offsets.length - 1;

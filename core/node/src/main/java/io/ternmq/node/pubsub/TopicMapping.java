@@ -33,7 +33,7 @@ public final class TopicMapping {
     private static final String ROW = "topic-map";
     private static final long IN_FORCE = Long.MAX_VALUE;
 
-    /** A longer name is not repeated as the tag, to leave room in the record's properties. */
+    /** The longest MQTT topic name that is also stored as the tag. The limit leaves room in the record's properties. */
     private static final int TAG_CHARS_MAX = 1_024;
 
     private final Catalog catalog;
@@ -41,7 +41,7 @@ public final class TopicMapping {
     private final boolean createsTopics;
     private volatile boolean hasWarned;
 
-    /** A configured or former rule, with the time until which it applied. */
+    /** For each current or former mapping rule, the time until which the rule applies. */
     private final Map<MappingRule, Long> endsMs = new LinkedHashMap<>();
 
     private final Set<String> commonTopics = new HashSet<>(Set.of(Names.DEVICES_TOPIC));
@@ -96,7 +96,7 @@ public final class TopicMapping {
      * Returns the topic and tag with which to store a message.
      *
      * @param name a valid MQTT topic name
-     * @param needsOwnTopic tests whether a first level's topic is to be created even beyond the limit
+     * @param needsOwnTopic tests whether a first level gets its own topic even if {@code mqtt.topics-max} is reached
      */
     public TopicName place(String name, Predicate<String> needsOwnTopic) {
         TopicName own = TopicName.of(name);
@@ -133,8 +133,8 @@ public final class TopicMapping {
     public @Nullable String onlyTopic(TopicFilter filter) {
         String own = filter.brokerTopic();
         for (MappingRule rule : config.rules()) {
-            // A rule that keeps a first level in its own topic also excludes it from shared filters that begin with a
-            // wildcard.
+            // If the filter starts with a wildcard, ignore the rules that map a first level to its own topic. A shared
+            // subscription with such a filter does not get the messages of those first levels.
             boolean isExempt = own == null && rule.topic().equals(rule.filter().brokerTopic());
             if (!isExempt && rule.filter().overlaps(filter)) {
                 return rule.filter().covers(filter) ? rule.topic() : null;

@@ -2,7 +2,7 @@ package io.ternmq.node.pubsub;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks whether every node that could lead the metadata shard can read MQTT's pages. */
+/** Checks whether every node that could lead the metadata shard can read the on-disk pages of MQTT state. */
 @FunctionalInterface
 public interface UpgradeCheck {
     /** Returns null if all nodes can, or else describes a node that may be too old. Blocks while it asks them. */

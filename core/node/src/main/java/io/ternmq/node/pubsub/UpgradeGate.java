@@ -40,7 +40,7 @@ final class UpgradeGate implements Callback<String> {
         return isOpen;
     }
 
-    /** @param problem empty if there is none */
+    /** @param problem describes a node that may be too old to read pages; empty if there is no such node */
     @Override
     public void onSuccess(String problem) {
         isOpen = problem.isEmpty();

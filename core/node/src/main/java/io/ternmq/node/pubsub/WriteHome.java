@@ -5,7 +5,11 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 
-/** @param sequence counts the writes of the epoch from 0 */
+/**
+ * A request to apply an MQTT change in its home shard.
+ *
+ * @param sequence the number of this write within its epoch, starting at 0
+ */
 record WriteHome(long epoch, long sequence, HomeChange change) implements ShardRequest<HomeChange.HomeResult> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<HomeChange.HomeResult> callback) {

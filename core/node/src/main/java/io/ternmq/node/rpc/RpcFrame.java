@@ -31,7 +31,7 @@ sealed interface RpcFrame {
     /** The caller has cancelled or disconnected: the leader abandons the call, or releases its result. */
     record Cancel(long id) implements RpcFrame {}
 
-    /** The caller's callback has run. */
+    /** Tells the leader that the result was delivered to the caller's callback. */
     record Confirm(long id) implements RpcFrame {}
 
     /**

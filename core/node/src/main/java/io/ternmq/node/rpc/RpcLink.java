@@ -55,8 +55,8 @@ final class RpcLink implements FrameStream.Listener {
     private volatile @Nullable FrameStream stream;
     private volatile boolean hasResponded;
     /**
-     * The leader's log position at its latest ping. The next field holds the position at the ping before that, which
-     * the local replica must have reached to count as current.
+     * The leader's log position at its latest ping. {@code requiredPosition} is the position at the ping before that;
+     * the local replica counts as up to date once it has reached {@code requiredPosition}.
      */
     private volatile long lastPosition;
 

@@ -82,7 +82,10 @@ public final class MqttRights {
         return !value.isEmpty() && value.indexOf('/') < 0 && value.indexOf('+') < 0 && value.indexOf('#') < 0;
     }
 
-    /** Neither a wildcard nor a placeholder matches a name that begins with a dollar sign. */
+    /**
+     * Returns whether a first level begins with a dollar sign. Neither a wildcard nor a placeholder matches such a
+     * level.
+     */
     private static boolean isSystem(String first) {
         return first.startsWith("$") && !first.equals(USER) && !first.equals(CLIENT_ID);
     }

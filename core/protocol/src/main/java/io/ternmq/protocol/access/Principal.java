@@ -33,7 +33,7 @@ public final class Principal {
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int CACHED_MAX = 4_096;
 
-    /** Cannot occur in a user name. */
+    /** Separates the parts of an identity. This character cannot occur in a user name. */
     private static final char IDENTITY_SEPARATOR = '/';
 
     private final String name;
@@ -95,7 +95,7 @@ public final class Principal {
         return identity;
     }
 
-    /** Returns whether this is the user of a stored {@link #identity()}, or of a bare user name. */
+    /** Returns whether the stored text is this user's {@link #identity()} or plain user name. */
     public boolean hasIdentity(String stored) {
         return identity.equals(stored) || name.equals(stored);
     }
@@ -186,7 +186,10 @@ public final class Principal {
                 || has(Right.RECEIVE, groupRights(group));
     }
 
-    /** Sending to a retry topic needs only the group's receive right, because some clients nack a message that way. */
+    /**
+     * Returns whether this principal has the right on the topic. Sending to a retry topic needs only the group's
+     * receive right, because some clients nack a message that way.
+     */
     private boolean mayUse(Right right, String topic) {
         if (Names.isRetryTopic(topic)) {
             return has(Right.RECEIVE, groupRights(Names.groupOfRetryTopic(topic)));

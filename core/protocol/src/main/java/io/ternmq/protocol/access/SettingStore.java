@@ -19,10 +19,10 @@ public interface SettingStore {
 
     void delete(SettingKey key);
 
-    /** Applies the edits of a rule atomically. The rule may run on another thread, and more than once. */
+    /** Runs the function and applies its edits atomically. It may run on another thread, and more than once. */
     <T> T change(Function<Edit, T> rule);
 
-    /** One atomic change. Its reads need not see its own writes. */
+    /** One atomic change. A read through this object may not see the writes made through it. */
     interface Edit {
 
         @Nullable

@@ -37,7 +37,7 @@ record DeclaredType(Class<?> raw, List<DeclaredType> arguments) implements Type 
         return index < arguments.size() ? arguments.get(index) : ANY;
     }
 
-    /** Resolves a type that this type's declaration mentions. */
+    /** Resolves a type used in this type's declaration, by substituting this type's arguments for its variables. */
     DeclaredType member(Type type) {
         Map<Type, DeclaredType> variables = new HashMap<>();
         for (int i = 0; i < arguments.size(); i++) {

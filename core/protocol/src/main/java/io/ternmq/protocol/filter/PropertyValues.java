@@ -36,7 +36,7 @@ abstract class PropertyValues {
     }
 
     /**
-     * Records where the value of the property with this slot (index) is located. If a property occurs twice in a
+     * Records the location of a property's value; {@code slot} is the property's index. If a property occurs twice in a
      * message, the last value wins.
      */
     final void found(int slot, int begin, int length) {

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  *   | reserved, a part for each {@link MemoryUse}: 60 % | shared, first come first served: 35 % | headroom: 5 % |
  * </pre>
  *
- * Only work that keeps existing clients going may use the headroom, such as the first offset of an existing group.
+ * The headroom is only for serving existing clients, for example to store the first offset of an existing group.
  *
- * <p>A fleet of devices needs most of the budget for connections, so {@link MemoryUse#BORROWED} may take 40 % from what
- * the others leave unused. While it does, all uses together get no more than the budget, except that each can still
- * have half of its reserve. At worst that overdraws the budget by a fifth, to 72 % of the heap.
+ * <p>A fleet of devices needs most of the budget for connections, so {@link MemoryUse#BORROWED} may take up to 40 % of
+ * the budget from what the other uses leave unused. While memory is borrowed, all uses together are limited to the
+ * budget, except that each is still guaranteed half of its reserve.
+ * At worst that overdraws the budget by a fifth, to 72 % of the heap.
  *
  * <p>Charges are estimates made by the owners of the memory; nothing is allocated here. Thread-safe and lock-free.
  */
@@ -66,7 +67,10 @@ public final class MemoryBudget {
         return new MemoryBudget(Runtime.getRuntime().maxMemory() / PERCENT * HEAP_PERCENT);
     }
 
-    /** Returns a budget of the same size, for a JVM whose direct memory limit differs from its maximum heap. */
+    /**
+     * Returns a budget of the same size with the given direct memory limit. Use it if that limit differs from the
+     * maximum heap size.
+     */
     public MemoryBudget withDirectMemory(long bytes) {
         return new MemoryBudget(sizeBytes, bytes);
     }
@@ -90,7 +94,7 @@ public final class MemoryBudget {
         return account;
     }
 
-    /** Opens the one account that belongs to no shard, and so needs no share of the direct memory. */
+    /** Opens the node's own account. It belongs to no shard, and so gets no share of the direct memory. */
     public MemoryAccount openForNode(EpochClock clock) {
         MemoryAccount account = open(clock);
         nodeAccount = account;
@@ -123,7 +127,7 @@ public final class MemoryBudget {
         return usedBytes(use) + bytes <= guaranteedBytes(use) || bytes <= balance(use, withHeadroom);
     }
 
-    /** Returns the part of the use's reserve that it can have now, whatever the other uses hold. */
+    /** Returns how many of its reserved bytes this memory use is guaranteed now, whatever the other uses hold. */
     public long guaranteedBytes(MemoryUse use) {
         return usedBytes(MemoryUse.BORROWED) > 0 ? reservedBytes(use) / 2 : reservedBytes(use);
     }

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   | length| offset |          | timestamp| timestamp | bytes  | bytes|      | properties  |
  *   +-------+--------+----------+----------+-----------+--------+------+---…--+------…------+
  * </pre>
- * The first field is negative, unlike a record's size. The properties begin with so many shared bytes of the
- * reference's. Topic, queue, system flags, store host and retry count are the reference's, and the body is not
+ * The first field is negative, unlike a record's size. "Shared bytes" is the length of the prefix that the
+ * properties have in common with the reference's properties.
+ * Topic, queue, system flags, store host and retry count are the reference's, and the body is not
  * compressed. The short form lacks the fields that the client does not use: flag, born host, body checksum and prepared
  * position. One instance per response; not thread-safe.
  */
@@ -54,7 +55,8 @@ public final class CompactRecords {
      * @return the number of bytes written
      */
     public int write(DirectBuffer src, int index, int length, MutableDirectBuffer dst, int at) {
-        // Two checks cover all accesses below. A check for each would double the cost of a small record.
+        // These two bounds checks cover all accesses below. Checking each access would double the cost of a small
+        // record.
         src.boundsCheck(index, length);
         dst.boundsCheck(at, length);
         int written = sysFlag == NO_REFERENCE || length < bodyAt
@@ -78,7 +80,10 @@ public final class CompactRecords {
         sysFlag = NO_REFERENCE;
     }
 
-    /** Returns 0 if the record has no short form. Touches at most {@code length} bytes from either address. */
+    /**
+     * Writes the record's short form and returns its length, or 0 if the record has no short form. Accesses at most
+     * {@code length} bytes at each of the two addresses.
+     */
     private int writeShort(byte @Nullable [] src, long record, int length, byte @Nullable [] dst, long out) {
         int bodyBytes = UnsafeApi.getIntUnaligned(src, record + bodyAt - Integer.BYTES, true);
         int propertiesBytes = length - bodyAt - topic.bytes - Short.BYTES - bodyBytes;
@@ -95,7 +100,8 @@ public final class CompactRecords {
         int sharedBytes = properties.commonBytes(src, end - propertiesBytes, propertiesBytes);
         int ownBytes = propertiesBytes - sharedBytes;
         int written = BODY + bodyBytes + ownBytes;
-        if (ownBytes <= Long.BYTES) { // usually the end of an id; the surplus is overwritten below
+        // Usually only the end of an id differs. Copy eight bytes at once; the excess is overwritten below.
+        if (ownBytes <= Long.BYTES) {
             copyLong(src, end - Long.BYTES, dst, out + written - Long.BYTES);
         } else {
             UnsafeApi.copyMemory(src, end - ownBytes, dst, out + written - ownBytes, ownBytes);
@@ -134,7 +140,10 @@ public final class CompactRecords {
         properties = new Expected(src, record.propertiesIndex(), record.propertiesLength());
     }
 
-    /** A field of the reference. In every record, at least eight bytes precede the field. */
+    /**
+     * A field of the reference record, for comparison with later records. The comparison relies on at least eight bytes
+     * preceding the field in every record.
+     */
     private static final class Expected {
         static final Expected NONE = new Expected(new UnsafeBuffer(new byte[Long.BYTES]), Long.BYTES, 0);
 
@@ -154,7 +163,7 @@ public final class CompactRecords {
             return commonBytes(src, address, bytes) == bytes;
         }
 
-        /** Returns the length of the common prefix with so many bytes at the address. */
+        /** Returns the length of the common prefix of this field and the {@code available} bytes at the address. */
         int commonBytes(byte @Nullable [] src, long address, int available) {
             int end = Math.min(bytes, available);
             int at = 0;
@@ -164,7 +173,8 @@ public final class CompactRecords {
                     return at + EightBytes.first(different);
                 }
             }
-            // The last word ends with the field. The shift drops its bytes that precede the rest.
+            // Compare the remaining bytes by reading the eight bytes before 'end'. The shift drops the bytes that
+            // precede the remaining ones.
             long different = difference(src, address, end - Long.BYTES) >>> (Byte.SIZE * (at + Long.BYTES - end));
             return Math.min(end, at + EightBytes.first(different));
         }

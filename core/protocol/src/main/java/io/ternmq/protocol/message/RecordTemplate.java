@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class RecordTemplate {
 
-    /** For larger records, the saving is negligible. */
+    /** The largest record that is used as a template. For larger records, the saving is negligible. */
     private static final int RECORD_BYTES_MAX = 4 * 1024;
 
     private static final int UNSET = -1;
@@ -22,7 +22,10 @@ public final class RecordTemplate {
     private final CRC32 crc = new CRC32();
     private final byte[] record = new byte[RECORD_BYTES_MAX];
     private final ByteBuffer recordFields = ByteBuffer.wrap(record);
-    /** The sender's properties in the earlier record, and in the message that {@link #measure} saw last. */
+    /**
+     * The sender's properties in the template record. {@code properties} holds those of the message last passed to
+     * {@link #measure}.
+     */
     private final byte[] earlierProperties = new byte[RECORD_BYTES_MAX];
 
     private final byte[] properties = new byte[RECORD_BYTES_MAX];
@@ -81,7 +84,7 @@ public final class RecordTemplate {
             return 0;
         }
         fields.propertiesBytes().getBytes(0, properties, 0, propertiesBytes);
-        // With the key's value made equal, one comparison covers the rest.
+        // Copy the new unique key into the template's properties, so that one comparison checks all the other bytes.
         System.arraycopy(properties, keyAt, earlierProperties, keyAt, keyEnd - keyAt);
         return Arrays.equals(properties, 0, propertiesBytes, earlierProperties, 0, propertiesBytes) && isKeyWhole()
                 ? bodyAt + fields.bodyLength() + middle.length + propertiesBytes

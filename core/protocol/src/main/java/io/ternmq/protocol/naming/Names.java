@@ -42,7 +42,7 @@ public final class Names {
      */
     public static final String DEVICES_TOPIC = INTERNAL_PREFIX + "DEVICES";
 
-    /** Holds the replies to all requests of a queue in a database. */
+    /** In the database engine, the topic that holds the replies of all request-reply calls. */
     private static final String REPLY_TOPIC = "%REPLY%";
 
     public static final int TOPIC_CHARS_MAX = 127;

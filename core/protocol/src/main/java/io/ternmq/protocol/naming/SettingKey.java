@@ -13,7 +13,7 @@ public record SettingKey(String namespace, String key) {
 
     public static final String ACCOUNT_TOKENS = ACCOUNTS + "_TOKEN";
 
-    /** State shared by all accounts. */
+    /** The namespace for state that belongs to no single account, such as whether any user exists. */
     public static final String ACCOUNT_STATE = ACCOUNTS + "_STATE";
 
     /** MQTT persistent sessions and retained messages. */
@@ -22,12 +22,15 @@ public record SettingKey(String namespace, String key) {
     /** Records which topics use the unified key mapping of the partitioner. */
     public static final String PARTITIONER = "TERN_PARTITIONER";
 
-    /** The last backups, and the id and retention hold of a restore. */
+    /**
+     * The namespace for backup state: the last backups taken and, after a restore, the restore's id and the time until
+     * which retention is suspended.
+     */
     public static final String BACKUP = "TERN_BACKUP";
     /** Server settings that were changed while the server ran. */
     public static final String SERVER = "TERN_SERVER";
 
-    /** The state of retention per topic. */
+    /** The namespace for the state of per-topic retention. */
     public static final String RETENTION = "TERN_RETENTION";
 
     /** Returns whether the value must never be exposed. */

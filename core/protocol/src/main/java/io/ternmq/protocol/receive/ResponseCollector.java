@@ -39,10 +39,15 @@ public interface ResponseCollector<S, T> extends Callback<T> {
         /** Returns the follower that the request came through, or an empty string. */
         String follower();
 
-        /** Called instead of collecting records: the follower reads the records at these locations from its replica. */
+        /**
+         * Called instead of collecting records when a follower will serve the read. The follower reads the records at
+         * these locations from its own replica.
+         */
         void onLocated(long[] locations);
 
-        /** Names the follower for the client's next read. Called before the result. */
+        /**
+         * Specifies the follower to which the client should send its next read. Called before the result is delivered.
+         */
         void onRedirect(int brokerId, String address);
     }
 }

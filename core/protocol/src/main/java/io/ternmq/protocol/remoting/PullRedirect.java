@@ -9,7 +9,10 @@ public final class PullRedirect {
     /** That node's HOST:PORT, if it is a follower. A TernMQ extension. */
     public static final String ADDRESS = "suggestedAddress";
 
-    /** Only between nodes: the pull's offset, if the body holds the records' locations instead of the records. */
+    /**
+     * The pull's offset. Set only in responses between nodes whose body holds the records' locations instead of the
+     * records.
+     */
     public static final String LOCATED_FROM = "locatedFrom";
 
     private PullRedirect() {}

@@ -93,7 +93,8 @@ public final class RemotingFrame {
     }
 
     /**
-     * Returns a frame in which a field has another value. It shares this frame's body, and is not released itself.
+     * Returns a copy of this frame with a new value for one field. The copy shares this frame's body, so do not release
+     * the copy.
      *
      * @throws BadFieldException if the field is missing
      */

@@ -10,7 +10,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * thread-safe.
  */
 public final class SendRequest {
-    /** A field of TernMQ's client: if present, the response need not list the messages' offset ids. */
+    /**
+     * A request field that only TernMQ's client sets. If it is present, the response may omit the offset message ids.
+     */
     public static final String WITHOUT_IDS = "noIds";
 
     private static final byte[] NO_BYTES = {};

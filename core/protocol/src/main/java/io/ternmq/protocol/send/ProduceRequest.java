@@ -15,7 +15,10 @@ public interface ProduceRequest {
 
     int queueId();
 
-    /** Returns whether to reject the request rather than let a priority override its queue. */
+    /**
+     * Returns whether the request must be rejected if a message's priority selects a queue other than the requested
+     * one.
+     */
     default boolean requiresQueue() {
         return false;
     }

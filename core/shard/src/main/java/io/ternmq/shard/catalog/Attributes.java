@@ -98,7 +98,10 @@ public final class Attributes {
         };
     }
 
-    /** Rate limits were already validated when the change was requested. */
+    /**
+     * Validates one group attribute. Rate limits are skipped, because they were validated when the change was
+     * requested.
+     */
     private static @Nullable String groupProblem(String name, String value) {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);

@@ -7,10 +7,10 @@ import java.util.stream.IntStream;
 
 /** The delay before a failed message is redelivered, when the consumer does not specify one. */
 public sealed interface RetryPolicy {
-    /** Ten years, the same limit as for timed messages. */
+    /** The maximum retry delay: ten years, as for timed messages. */
     long DELAY_MS_MAX = 3_653L * 24 * 3_600 * 1_000;
 
-    /** RocketMQ's delay levels from the third on: 10 s, 30 s, 1 min, …, 2 h. */
+    /** The policy that uses RocketMQ's delay levels, starting at level 3: 10 s, 30 s, 1 min, …, 2 h. */
     RetryPolicy CLASSIC = new Classic();
 
     /**
@@ -21,9 +21,9 @@ public sealed interface RetryPolicy {
      */
     long delayMs(int retries);
 
-    /** Returns the delay before each retry in milliseconds, up to the one that applies to all further retries. */
+    /** Returns the delay before each retry, in milliseconds. The last element also applies to all further retries. */
     static List<Long> retryDelaysMs(RetryPolicy policy) {
-        int last = Custom.COUNT_MAX - Custom.FIRST - 1; // no policy changes after this retry
+        int last = Custom.COUNT_MAX - Custom.FIRST - 1; // after this retry, the delay is constant in every policy
         long finalMs = policy.delayMs(last);
         while (last > 0 && policy.delayMs(last - 1) == finalMs) {
             last--;

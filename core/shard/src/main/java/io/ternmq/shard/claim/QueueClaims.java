@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueClaims {
     /**
-     * Three times the five-second interval at which pull clients commit offsets. They keep committing even while they
-     * are busy.
+     * The default lock time: three times the five-second interval at which pull clients commit offsets. They keep
+     * committing even while they are busy.
      */
     public static final long LOCK_MS_DEFAULT = 15_000;
 

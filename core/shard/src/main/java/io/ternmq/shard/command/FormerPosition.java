@@ -49,7 +49,8 @@ public final class FormerPosition {
             int count = Math.min(keyHashes.length, KeyHashes.COUNT_MAX - COMMIT_KEYS);
             all = Arrays.copyOf(keyHashes, count + COMMIT_KEYS);
             all[count] = hash(origin);
-            all[count + 1] = Long.reverse(origin); // spreads like a hash in the key index
+            // bit-reversed, so that it is distributed like a hash in the key index
+            all[count + 1] = Long.reverse(origin);
         }
         all = CompactionKey.with(all, hash(record.position()));
         long first = record.preparedTransactionOffset();
@@ -66,10 +67,10 @@ public final class FormerPosition {
     }
 
     /**
-     * Returns the position at which a message entered its queue. It still resolves to the message after any number of
-     * moves, and increases with the offset. It differs from {@link #first} only for a committed transactional message.
-     * If such a message was moved, its log entry is read; if that is corrupt or unreadable, the result is the current
-     * position.
+     * Returns the position at which a message entered its queue. This position increases with the queue offset, and
+     * still finds the message after any number of moves. It differs from {@link #first} only for a committed
+     * transactional message. If such a message was moved, its log entry is read; if that is corrupt or unreadable, the
+     * result is the current position.
      */
     public static long origin(LogReader reader, QueueIndex queues, int queueNo, MessageRecord record) {
         if (record.preparedTransactionOffset() == 0 || record.queueOffset() >= queues.movedEnd(queueNo)) {
@@ -78,7 +79,8 @@ public final class FormerPosition {
         if (!isCommitted(record)) {
             return first(record);
         }
-        try (ReadScratch scratch = new ReadScratch()) { // the caller's buffer holds the record
+        // Use a separate buffer, because the caller's buffer still holds the record.
+        try (ReadScratch scratch = new ReadScratch()) {
             long[] keys = reader.movedKeyHashes(record.position(), scratch);
             for (int i = keys.length - 1; i > 0; i--) { // from the end, because the sender's keys come first
                 if (keys[i - 1] == hash(Long.reverse(keys[i]))) {

@@ -13,12 +13,15 @@ public final class StateCommand<T> extends OutcomeCommand<T> {
     private final boolean writes;
     private @Nullable T result;
 
-    /** Returns a command whose rule appends nothing, so that it also runs on a read-only shard. */
+    /** Returns a read-only command, which also runs on a read-only shard. The rule must not append anything. */
     public static <T> Command read(Outcome<T> outcome, Function<Decision, T> rule) {
         return new StateCommand<>(false, rule, outcome);
     }
 
-    /** The rule rejects by throwing {@link RejectedException}, which discards its appends. */
+    /**
+     * Returns a command that may change state. To reject it, the rule throws {@link RejectedException}, which discards
+     * the rule's appends.
+     */
     public static <T> Command write(Outcome<T> outcome, Function<Decision, T> rule) {
         return new StateCommand<>(true, rule, outcome);
     }

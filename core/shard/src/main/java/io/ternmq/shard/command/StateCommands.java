@@ -317,7 +317,7 @@ public final class StateCommands {
         }
     }
 
-    /** Pending offsets cannot be written while the disk is full, so their number is bounded. */
+    /** Limits the number of buffered offset commits, because they cannot be written while the disk is full. */
     private static void checkPending(Decision decision, CommittedOffset offset) {
         checkOffset(decision, offset);
         admitOffset(decision, offset, 0);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * topic, it also moves the unexpired messages of all other queues. Shard thread only, except {@link #scan}.
  */
 public final class Compaction implements Relocator {
-    /** The usual size of a moved message's row in its entry's table. */
+    /** The usual size of the row that describes a moved message in its log entry's table of messages. */
     public static final int ROW_BYTES = (int) CommandLimits.messageBytes(0, 1 + FormerPosition.KEYS_MAX);
 
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
@@ -34,19 +34,22 @@ public final class Compaction implements Relocator {
     /** The maximum size in bytes of the list of messages to move. Each message takes one or two bytes in the list. */
     static final int RETAINED_LIST_BYTES_MAX = 4 * 1024 * 1024;
     /**
-     * Limits per command, because each move reads from the oldest part of the log. The last message may exceed the
-     * byte limit.
+     * The maximum number of messages moved per command. Commands are kept small, because each move reads from the
+     * oldest part of the log. The last message of a command may exceed the byte limit.
      */
     private static final int COUNT_MAX = 64;
 
-    /** The count limit per command when all retained messages are moved. Those are mostly adjacent in the log. */
+    /**
+     * The maximum number of messages moved per command when all retained messages are moved. It is higher, because
+     * those messages are mostly adjacent in the log.
+     */
     private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
     /**
-     * Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. With
-     * retention per topic, it is instead kept until the disk is full, and retried only once per timeout, because each
-     * attempt may block.
+     * The retry interval after a read error. After {@link #RETRY_TIMEOUT_MS}, the message counts as corrupt and is
+     * dropped. With per-topic retention, the message is instead kept until the disk is full, and the read is retried
+     * only once per timeout, because each attempt may block.
      */
     private static final long RETRY_INTERVAL_MS = 1_000;
 
@@ -73,7 +76,10 @@ public final class Compaction implements Relocator {
 
     private long retryDeadlineMs;
     private long blockedPosition = -1;
-    /** The transactional messages that the current command has moved. Each may cost the read of a whole log entry. */
+    /**
+     * The number of transactional messages that the current command has moved. Moving one may require reading a whole
+     * log entry.
+     */
     private int committedCount;
 
     public Compaction(CommitLog log, ShardState state) {
@@ -153,7 +159,7 @@ public final class Compaction implements Relocator {
      * The result of a scan.
      *
      * @param bytes the size of the messages to move
-     * @param keptBytes the part of them that is not subject to compaction
+     * @param keptBytes the part of {@code bytes} that is not subject to compaction
      * @param cost the work that the scan took, as a number of index entries
      */
     public record Found(long bytes, long keptBytes, long cost) {}
@@ -195,7 +201,8 @@ public final class Compaction implements Relocator {
             Command moves = new InternalCommand(decision -> move(decision, current));
             executor.accept(moves);
             if (moves.isRejected()) {
-                begin(current.again()); // nothing was written, but the cursor has advanced
+                // Scan again: the command wrote nothing, but has advanced the cursor over the scan's results.
+                begin(current.again());
             }
             return false;
         }

@@ -244,7 +244,7 @@ final class CompactionScan {
         }
     }
 
-    /** The newest version of the key is usually enough to decide. */
+    /** Returns whether the message must be kept. The newest version of its key is usually enough to decide. */
     private boolean isRetained(Candidate candidate, ReadScratch scratch) {
         long position = newest.newest(candidate.hash());
         if (position < candidate.position()) {

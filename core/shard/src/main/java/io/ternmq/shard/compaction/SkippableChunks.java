@@ -4,12 +4,13 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Remembers, from one scan to the next, which parts of each queue are stored late in the log. Once messages have been
- * moved, a queue's positions no longer ascend, so without this every scan would examine its whole index.
+ * Remembers, from one scan to the next, which parts of each queue lie beyond the scanned log range and can be
+ * skipped. Once messages have been moved, a queue's positions no longer ascend, so every scan would otherwise have to
+ * examine the queue's whole index.
  *
  * <p>For a chunk of consecutive offsets, it keeps a lower bound of the positions of its messages. A bound stays valid,
- * because messages only move forward. It is at most the committed position at the start of its scan, so that every
- * chunk is forgotten one day, even one of holes. The log's background thread only.
+ * because messages only move forward. A bound never exceeds the committed position at the start of its scan, so that
+ * every chunk is eventually evicted, even a chunk that has only holes. Used only on the log's background thread.
  */
 final class SkippableChunks {
     private static final int CHUNK_OFFSETS = 4_096;
@@ -22,7 +23,7 @@ final class SkippableChunks {
     private long committedPosition;
     private int queueNo;
 
-    /** The lowest chunk that the scan sees from its first offset. */
+    /** The first chunk of the queue whose offsets the scan sees in full. */
     private long firstWholeChunk;
 
     private long chunk = NONE;
@@ -62,7 +63,7 @@ final class SkippableChunks {
     }
 
     /**
-     * Takes each index entry that the scan examines, in the order of offsets.
+     * Called for each index entry that the scan examines, in offset order.
      *
      * @param position {@link Long#MAX_VALUE} for a hole
      */
@@ -75,7 +76,10 @@ final class SkippableChunks {
         chunkBound = Math.min(chunkBound, position);
     }
 
-    /** Keeps a known chunk's bound, since the scan has then skipped a part of the chunk. */
+    /**
+     * Stores the current chunk's bound. An existing bound is not replaced, because the scan has then skipped part of
+     * the chunk.
+     */
     private void endChunk() {
         if (chunk >= firstWholeChunk && chunkBound >= before) {
             Long2LongHashMap chunks = bounds.computeIfAbsent(queueNo, unused -> new Long2LongHashMap(NONE));

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * thread only.
  */
 public final class DueDelivery {
-    /** More than the number of messages on which the commands currently being retried can have failed. */
+    /**
+     * The maximum number of failed messages that are remembered. It is more than can have failed in the commands that
+     * are currently being retried.
+     */
     private static final int TRACKED_FAILURES_MAX = 4_096;
 
     private static final TopicConfig TOPIC =
@@ -59,7 +62,7 @@ public final class DueDelivery {
         attempt(record, queueNo, offset, decision, () -> copyToDestination(record, decision));
     }
 
-    /** Like {@link #deliver}, for another step that appends the message. Exceptions propagate to the caller. */
+    /** Like {@link #deliver}, but runs the given step to append the message. Exceptions propagate to the caller. */
     public void attempt(MessageRecord record, int queueNo, long offset, Decision decision, Runnable step) {
         int failedBefore = failures.isEmpty() ? 0 : failures.getOrDefault(new Location(queueNo, offset), 0);
         try {
@@ -96,7 +99,8 @@ public final class DueDelivery {
             dropped.accept(topicName, queueId);
             return;
         }
-        properties.remove(PropertyNames.REAL_TOPIC); // consumers still see the delay level or due time
+        // The delay level or due time stays in the properties, so that consumers can see it.
+        properties.remove(PropertyNames.REAL_TOPIC);
         var changes = new MessageCopier.Changes(topicName, queueId, record.reconsumeTimes(), properties);
         decision.append(copier.copyWithFallback(record, changes), topic.queueNo(queueId));
     }

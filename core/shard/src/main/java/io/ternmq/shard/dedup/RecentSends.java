@@ -98,7 +98,7 @@ public final class RecentSends {
     public void add(DirectBuffer buffer, int index, int length, long position) {
         record.wrap(buffer, index, length);
         int properties = record.propertiesIndex();
-        scanner.wrap(buffer, properties, index + length - properties); // the properties end the record
+        scanner.wrap(buffer, properties, index + length - properties); // the properties are the record's last field
         while (scanner.next()) {
             if (scanner.nameIs(PropertyNames.UNIQUE_KEY)) {
                 add(
@@ -193,8 +193,7 @@ public final class RecentSends {
     }
 
     /**
-     * Returns whether a send with the given born time started before the send stored in the slot. If so, the stored
-     * send overtook it.
+     * Returns whether a send with the given born timestamp is older than the send in the slot, which then overtook it.
      */
     boolean isOvertaken(int slot, long bornMs) {
         return (int) bornMs - page(slot).sentMs[slot & pageMask] < 0;

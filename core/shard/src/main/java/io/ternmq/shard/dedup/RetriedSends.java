@@ -76,7 +76,8 @@ public final class RetriedSends {
     public void committed(long tookNanos) {
         boolean wasLate = isLate;
         isLate = tookNanos >= LATE_NANOS;
-        if (isLate || wasLate) { // requests that queued up during a slow commit are in the next batch
+        // A slow commit also delays the next batch, which holds the requests that queued up meanwhile.
+        if (isLate || wasLate) {
             latePosition = log.endPosition();
         }
     }

@@ -13,7 +13,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * they complete after the commit. No periodic scan is needed. Shard thread only.
  */
 public final class Waiters {
-    /** Further waiters are rejected as busy. */
+    /** The maximum number of waiters. Further ones are rejected as busy. */
     public static final int COUNT_MAX = 200_000;
 
     private final Int2ObjectHashMap<List<Waiting>> byQueue = new Int2ObjectHashMap<>();

@@ -20,7 +20,10 @@ final class DeliveryBatch {
     private long popTimeMs;
     private boolean hasMore;
 
-    /** The selected messages of one queue. The offsets in the ranges ascend, and follow those of the leases. */
+    /**
+     * The selected messages of one queue. The offsets in {@code ranges} ascend, and are higher than those in
+     * {@code leases}.
+     */
     record OfQueue(QueueLeases queue, List<MessageLease> leases, List<LeaseRange> ranges) {
         LeasedMessages toLeasedMessages() {
             leases.sort(Comparator.comparingLong(MessageLease::offset));
@@ -56,7 +59,8 @@ final class DeliveryBatch {
     }
 
     /**
-     * Returns whether the request's leases are plain: not renewed, cached, recorded one by one or assigned to a lane.
+     * Returns whether the request's leases may be stored as ranges. They may not if they are renewed automatically,
+     * cached for a retried request, persisted individually or assigned to a canary lane.
      */
     boolean allowsRanges() {
         return allowsRanges;

@@ -9,13 +9,14 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-flight messages of one queue. Each is either in a {@link LeaseRange} or has a {@link MessageLease}. Asking for
- * a message's lease splits it off its range, so only leasing and acknowledging know about ranges. Shard thread only.
+ * The in-flight messages of one queue. Each is either in a {@link LeaseRange} or has a {@link MessageLease}. Getting a
+ * message's lease takes the message out of its range, so only the code that leases and acknowledges has to handle
+ * ranges. Shard thread only.
  */
 final class InFlightLeases {
     private final Long2ObjectHashMap<MessageLease> singles = new Long2ObjectHashMap<>();
 
-    /** By base offset. None is empty, and none overlaps another. */
+    /** The lease ranges by base offset. They are never empty and never overlap. */
     private final TreeMap<Long, LeaseRange> ranges = new TreeMap<>();
 
     private int rangedCount;
@@ -39,7 +40,7 @@ final class InFlightLeases {
         return singles.remove(messageLease.offset()) != null;
     }
 
-    /** Adds consecutive messages, which are above all offsets in flight. */
+    /** Adds consecutive messages to a range. Their offsets must be higher than all in-flight offsets. */
     void add(LeaseRange range, long firstOffset, int count) {
         if (range.count() == 0) {
             ranges.put(range.baseOffset(), range);
@@ -108,7 +109,10 @@ final class InFlightLeases {
         return leases;
     }
 
-    /** Returns the lowest offset in flight, or {@code endOffset} if that is lower. None is below {@code fromOffset}. */
+    /**
+     * Returns the lowest in-flight offset, or {@code endOffset} if that is lower. No in-flight offset may be below
+     * {@code fromOffset}.
+     */
     long firstOffset(long fromOffset, long endOffset) {
         long end = ranges.isEmpty()
                 ? endOffset

@@ -12,7 +12,10 @@ import java.util.Set;
  * starve the others. Shard thread only.
  */
 final class InFlightLimit {
-    /** Blocked requests are retried after this many messages are closed, or when their group has none in flight. */
+    /**
+     * Requests blocked by the limit are retried once this many messages have left the in-flight state, or once their
+     * group has no message in flight.
+     */
     private static final int WAKE_COUNT = 256;
 
     /** The estimated heap size of one in-flight message. */
@@ -71,7 +74,10 @@ final class InFlightLimit {
             return false;
         }
 
-        /** Returns how many more messages may be in flight. Each raises the group's count and lowers what remains. */
+        /**
+         * Returns how many more messages the group may have in flight. This is half the difference between the
+         * remaining capacity and the group's count, because each message lowers the one and raises the other.
+         */
         long capacity() {
             return (Math.min(countMax, budgetCountMax) - count - groupCount + 1) / 2;
         }

@@ -35,7 +35,7 @@ final class LeaseJournal {
      */
     static final long INVISIBLE_MS_MAX = 60_000;
 
-    /** Time for surviving consumers to reconnect and acknowledge. */
+    /** How long a provisional lease lasts after a failover, so that its consumer can reconnect and acknowledge. */
     static final long FAILOVER_GRACE_MS = 2_000;
 
     static final long PROVISIONAL_MS = 500;
@@ -81,7 +81,7 @@ final class LeaseJournal {
     /**
      * Registers a delivery.
      *
-     * @param leases those that are not in a range, already in the held state
+     * @param leases the delivered leases that are not in a range; they are already in the held state
      * @return the state to persist before responding, or null
      */
     @Nullable
@@ -123,7 +123,8 @@ final class LeaseJournal {
             markOffset = queue.nextOffset(); // no recent deliveries, so a crash need not hide anything
         }
         deliveredSinceRecord = false;
-        invisibleMs = longestSinceRecordMs; // The deliveries made before this record are now recorded individually.
+        // This record lists the earlier deliveries individually, so the duration need not cover them any longer.
+        invisibleMs = longestSinceRecordMs;
         longestSinceRecordMs = 0;
         return changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /** Serves lease requests: immediately if messages are available, otherwise by long polling. Shard thread only. */
 final class LeasePolls {
-    /** Further requests end with {@code TOO_MANY_WAIT}. */
+    /** The maximum number of waiting requests. Further ones end with {@code TOO_MANY_WAIT}. */
     private static final int WAITING_MAX = 200_000;
 
     private final LeaseTopics topics;

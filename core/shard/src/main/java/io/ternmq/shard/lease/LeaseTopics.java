@@ -160,7 +160,10 @@ final class LeaseTopics {
         return add(topicLeases, queueId, queueNo, committed);
     }
 
-    /** As in RocketMQ, a group starting from the latest offset begins with the last stored message, not after it. */
+    /**
+     * Returns the offset at which a new group starts. As in RocketMQ, "latest" means the last stored message, not the
+     * offset after it.
+     */
     private long firstOffset(int queueNo, boolean fromLatest) {
         long first = log.queues().minOffset(queueNo);
         boolean isLate = first > 0 || !isFirstRecent(queueNo);
@@ -238,7 +241,7 @@ final class LeaseTopics {
         return claims.getOrAdd(queue.topic().group(), queue.topic().name(), queue.queueId());
     }
 
-    /** Every waiting request of a group also waits on the group's retry topic. */
+    /** Returns whether any request waits on the topic. A group's waiting requests all wait on its retry topic too. */
     private boolean isWaitedFor(TopicLeases topic) {
         return !topic.waiting().isEmpty()
                 || (Names.isRetryTopic(topic.name())

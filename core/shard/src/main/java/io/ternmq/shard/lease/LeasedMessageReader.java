@@ -114,7 +114,7 @@ public final class LeasedMessageReader implements RecordSink {
                 return true;
             }
             if (reconsumeTimes > Math.max(wanted.retryMax(), RetryCopier.retryMax(message))) {
-                // If it were sent, clients would treat a message beyond its retry limit as consumed.
+                // The message is over its retry limit. Do not send it, because clients would treat it as consumed.
                 deliveryPlan.exhausted().addLong(offsets[next]);
                 return true;
             }

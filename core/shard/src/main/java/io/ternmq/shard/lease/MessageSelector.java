@@ -110,7 +110,8 @@ final class MessageSelector {
         if (retries != null) {
             Search search = search(command.request(), tagHash -> true);
             List<QueueLeases> queues = queues(retries, anyOf(retries, command.request()), decision);
-            if (command.request().ordered()) { // dead letters that an operator retries
+            // For an ordered consumer, the retry topic holds dead letters that an operator has retried.
+            if (command.request().ordered()) {
                 chooseOrdered(batch, search, queues);
             } else {
                 choose(batch, search, retries, queues);

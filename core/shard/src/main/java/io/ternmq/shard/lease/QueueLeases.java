@@ -34,7 +34,7 @@ final class QueueLeases implements LeasedQueue {
     private long floorOffset;
     private long nextOffset;
 
-    /** Restored leases may lie beyond the next offset, but all are before this one. */
+    /** All leases restored at startup are below this offset, which may be greater than {@code nextOffset}. */
     private long restoredEndOffset;
 
     private long lastRequestMs;
@@ -237,7 +237,7 @@ final class QueueLeases implements LeasedQueue {
     /**
      * Registers a delivery.
      *
-     * @param leases those that are not in a range, already in the held state
+     * @param leases the delivered leases that are not in a range; they are already in the held state
      * @return the state to persist before responding, or null
      */
     @Nullable

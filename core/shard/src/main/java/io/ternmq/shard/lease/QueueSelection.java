@@ -107,7 +107,10 @@ final class QueueSelection {
         return true;
     }
 
-    /** Counts a selected entry into the batch, with the matching ones after it that fit. Returns how many they are. */
+    /**
+     * Counts the entry at {@code first} towards the batch, plus the directly following entries that match and fit.
+     * Returns the number of entries counted.
+     */
     private int countRun(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries, int first) {
         int endMax = Math.min(entries.count(), first + Math.max(1, queue.capacity()));
         int end = first;

@@ -60,7 +60,7 @@ final class ReaderAdmission {
                 || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.covers(queue.queueId()));
     }
 
-    /** Every waiting request of a group also waits on the group's retry topic. */
+    /** Returns the requests that wait on the topic. A group's waiting requests all wait on its retry topic too. */
     private Stream<LeasePoll> waiting(TopicLeases topic) {
         return Names.isRetryTopic(topic.name())
                 ? topics.waitedFor(topic.group()).flatMap(each -> each.waiting().stream())

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ReceiveAttemptCache {
     /** The maximum number of cached leases across all attempts; the oldest attempts are evicted first. */
     static final int LEASES_MAX = 16_384;
-    /** Longer than clients wait for a response. */
+    /** How long an attempt stays cached, which is longer than clients wait for a response. */
     static final long TTL_MS = 60_000;
 
     /** Oldest first. */

@@ -1,8 +1,8 @@
 package io.ternmq.shard.record;
 
 /**
- * The command that wrote this record copied a half message to the end of the log, so that retention does not delete
- * it.
+ * Records the new position of a half message that was copied to the end of the log, so that retention does not delete
+ * it. The same command wrote the copy.
  */
 public record HalfCarried(long id, long position) implements HalfMessageChange {
     static final int KIND = 18;

@@ -6,7 +6,10 @@ import java.util.List;
 /** A batch of committed consumer offsets. */
 public record OffsetsCommitted(List<CommittedOffset> offsets) implements ControlRecord {
     static final int KIND = 5;
-    /** Keeps a record within the log's size limit even with the longest names. */
+    /**
+     * The maximum number of offsets per record. It keeps a record within the log's size limit even with the longest
+     * names.
+     */
     private static final int ROWS_MAX = 1_000;
 
     private static final int ROW_BYTES_MIN = 3 * Integer.BYTES + Long.BYTES;

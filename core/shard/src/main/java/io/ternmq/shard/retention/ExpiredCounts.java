@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * only, except {@link #snapshot}.
  */
 public final class ExpiredCounts {
-    /** Further pairs are counted under {@link #REST}. */
+    /** The maximum number of (group, topic) pairs counted separately. Further pairs are counted under {@link #REST}. */
     private static final int PAIRS_MAX = 10_000;
 
     private static final Pair REST = new Pair("_rest", "_rest");

@@ -90,12 +90,13 @@ public final class Expiry {
             long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
 
     /**
-     * Queries the other shards for groups before a survey. The local offsets are read first, so that a group that
-     * starts in another shard meanwhile misses only messages consumed before its start.
+     * A pending query, made before a survey, that asks the other shards for their consumer groups. The local offsets
+     * are read before the query. A group that starts in another shard in the meantime therefore misses only messages
+     * that were consumed before it started.
      */
     private record PeerCheck(Map<Topic, long[]> consumed, CompletableFuture<Set<String>> heldTopics, long deadlineMs) {}
 
-    /** @param agesAt returns, for a time, a thread-safe function from store times to ages */
+    /** @param agesAt given the current time, returns a thread-safe function that maps a store time to its age */
     public Expiry(
             CommitLog log,
             ShardState state,
@@ -115,7 +116,8 @@ public final class Expiry {
     }
 
     /**
-     * Returns whether segments may hold purged messages, or messages that must be kept after the segment is deleted.
+     * Returns whether per-topic retention is active. It is while segments may hold purged messages, or messages that
+     * must outlive their segment.
      */
     public boolean isActive() {
         return state.topics().hasOwnRetention() || state.settings().get(UNTIL) != null;
@@ -241,7 +243,7 @@ public final class Expiry {
         log.wakeBackground();
     }
 
-    /** Queries only the topics that still store consumed messages. */
+    /** Asks the other shards for their consumer groups, but only for topics that still store consumed messages. */
     private PeerCheck askPeers(Decision decision) {
         Map<Topic, long[]> consumed = new HashMap<>();
         Map<String, Set<String>> groups = new HashMap<>();
@@ -266,8 +268,9 @@ public final class Expiry {
     }
 
     /**
-     * A group with offsets only in other shards still needs all messages of this shard. An unreachable shard may have
-     * such a group.
+     * Returns the consumed offsets of the topics that have no additional group in other shards. Such a group would
+     * still need all messages of this shard. Returns nothing if a shard is unreachable, because it may have such a
+     * group.
      */
     private Map<String, long[]> consumedEverywhere(PeerCheck check) {
         Map<String, long[]> consumed = new HashMap<>();
@@ -289,7 +292,8 @@ public final class Expiry {
     }
 
     /**
-     * A topic without its own retention time keeps every message that segment-level retention by age would have kept.
+     * Returns the limits for a survey. A topic without its own retention time keeps every message that it would keep if
+     * whole segments were deleted by age.
      */
     private Survey.Rules rules(long nowMs, LogSettings.RetentionPolicy server) {
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
@@ -364,7 +368,8 @@ public final class Expiry {
                     records.add(record);
                     trimmed.put(record.topic(), tally);
                 } else {
-                    tallies.remove(record.topic()); // the next survey must decide again
+                    // No disk space for the record. Drop the tally, so that the next survey counts this topic again.
+                    tallies.remove(record.topic());
                 }
             }
         }

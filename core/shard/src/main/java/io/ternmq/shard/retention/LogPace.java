@@ -47,12 +47,18 @@ public final class LogPace {
      */
     private static final double CHEAP_SHARE = 0.2;
 
-    /** Younger segments are kept for followers, and for duplicate detection after a failover. */
+    /**
+     * The minimum age at which a segment is deleted. Followers and duplicate detection after a failover need the
+     * younger segments.
+     */
     private static final long SEGMENT_AGE_MS_MIN = 60_000;
 
     private static final int SEGMENTS_MAX = 64;
 
-    /** A scan that finds nothing to delete is followed by a pause of about a hundred times its duration. */
+    /**
+     * Converts a scan's cost to milliseconds of pause. A scan that finds nothing to delete is followed by a pause of
+     * about a hundred times its duration.
+     */
     private static final long SCAN_COST_PER_PAUSE_MS = 200;
 
     private static final long FOLLOWER_CHECKPOINT_MS = 10_000;
@@ -74,8 +80,9 @@ public final class LogPace {
     private long followerRecordMs = Long.MAX_VALUE;
 
     /**
-     * The bytes that the last lap copied but the survey does not count: half messages, the latest messages per key, and
-     * table rows with many keys. They count as retained; otherwise a log full of them would be copied endlessly.
+     * The bytes that the last pass through the log copied, but that the survey does not count: half messages, the
+     * latest message per key, and the log entry rows of messages with many keys. These bytes count as retained;
+     * otherwise a log full of them would be copied endlessly.
      */
     private long uncountedBytes;
 
@@ -132,7 +139,8 @@ public final class LogPace {
             retainedAfterLap = totals.retainedBytes();
         } else if (retainedAfterLap != totals.retainedBytes()
                 && nowMs - uncountedSinceMs > log.retention().ageMs()) {
-            uncountedBytes = 0; // that data may be gone by now, which only another lap can show
+            // The uncounted data may have expired by now. Only another pass through the log can tell.
+            uncountedBytes = 0;
         }
         long retainedBytes = totals.retainedBytes() + uncountedBytes;
         log.reserveForCopies(copyBytes(Math.min(segmentBytes, retainedBytes)));
@@ -161,8 +169,8 @@ public final class LogPace {
     }
 
     /**
-     * A segment is deleted only after two checkpoints at different positions, on followers too. An idle log would never
-     * get the second, so this appends a no-op record.
+     * Appends a no-op record, so that an idle log gets another checkpoint. On the leader and on followers, a segment is
+     * deleted only after two checkpoints at different positions.
      */
     private void promptCheckpoint(boolean isNeededHere, Consumer<Command> executor) {
         if (log.hasSpace(Expiry.SPARE_BYTES, true)) {
@@ -175,8 +183,8 @@ public final class LogPace {
     }
 
     /**
-     * Skips the waiting topics: timers and half messages have their own relocators, and pending delayed messages block
-     * the trim.
+     * Starts a scan for the messages to copy before a trim. It skips the topics of timers and half messages, which are
+     * copied separately, and that of delayed messages, which block the trim while they are pending.
      */
     private void scan(long position, Expiry.Totals totals) {
         int[] waiting = Stream.of(Names.TIMER_TOPIC, Names.SCHEDULE_TOPIC, Names.HALF_TOPIC)

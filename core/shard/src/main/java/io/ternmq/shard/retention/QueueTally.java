@@ -23,8 +23,8 @@ final class QueueTally {
     private long count;
     private long bytes;
     /**
-     * A lower bound of the store times from {@code first} on. It avoids reading the log while no message can have
-     * expired.
+     * A lower bound of the store times of the messages from offset {@code first} on. While this time has not expired,
+     * no message has, so the log need not be read.
      */
     private long oldestMs = UNKNOWN;
 
@@ -49,7 +49,7 @@ final class QueueTally {
         return oldestMs;
     }
 
-    /** Counts some more messages before the offset, and returns whether all are counted. */
+    /** Counts the next batch of messages before the offset, and returns whether all of them are now counted. */
     boolean countTo(long offset, Source source) {
         IndexEntries entries = source.entries();
         int copied = end < offset ? source.log().queues().copy(queueNo, end, entries.capacity(), entries) : 0;
@@ -78,8 +78,8 @@ final class QueueTally {
     }
 
     /**
-     * Drops a batch of messages from the tally: those before the offset, then the oldest ones while the rest still has
-     * the given size.
+     * Drops the next batch of messages from the tally: first those before the offset, then the oldest ones as long as
+     * at least {@code bytesMax} bytes remain.
      *
      * @return whether no more are to be dropped
      */

@@ -13,7 +13,10 @@ import java.util.function.LongUnaryOperator;
  * else. {@link #work} runs on the log's background thread; the shard thread may read the tallies once {@link #isDone}.
  */
 final class Survey {
-    /** Queues or blocks of index entries per step, so that the thread's fsyncs and checkpoints need not wait. */
+    /**
+     * The number of queues, or blocks of index entries, processed per step. Steps are small so that they do not delay
+     * the fsyncs and checkpoints that run on the same thread.
+     */
     private static final int STEP_COUNT = 64;
 
     private static final long NOT_YET = -1;
@@ -30,7 +33,10 @@ final class Survey {
     private long ownBytes;
     private long otherBytes;
 
-    /** This field and the following ones belong to the search for the size limit's cut-off time. */
+    /**
+     * The bytes by which the server's size limit is exceeded. This field and the following ones are used to search for
+     * the store time before which messages must be deleted to meet that limit.
+     */
     private long excessBytes;
 
     private long cutMs = Long.MAX_VALUE;
@@ -137,8 +143,9 @@ final class Survey {
     }
 
     /**
-     * The server's size limit deletes the oldest messages of all topics without their own limits. Moved messages are
-     * out of time order in the log, so the cut-off time is found by a search with growing, then shrinking, steps.
+     * Starts the search for the cut-off time that enforces the server's size limit. That limit deletes the oldest
+     * messages of all topics without their own limits. Moved messages are out of time order in the log, so the search
+     * uses time steps that first grow and then shrink.
      */
     private void beginCut() {
         excessBytes = ofServer.stream().mapToLong(QueueTally::logBytes).sum()

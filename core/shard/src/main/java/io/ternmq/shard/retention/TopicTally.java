@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  * surveys.
  */
 final class TopicTally {
-    /** The rule that ends the retention of a topic's messages. */
+    /** What determines when a topic's messages are deleted. */
     enum Kind {
-        /** The topic's own limits. */
+        /** The topic's own retention limits apply. */
         OWN,
-        /** The server's limits. */
+        /** The server's retention limits apply. */
         DEFAULT,
-        /** The server's limits, after which the latest message of each key stays. */
+        /** The server's retention limits apply, but the latest message of each key is kept. */
         COMPACTED,
-        /** Delivery; applies to delayed and timed messages. */
+        /** Messages are kept until they are delivered. Applies to delayed and timed messages. */
         WAITING
     }
 

@@ -4,11 +4,11 @@
  * <pre>
  *   Expiry   decides WHAT is deleted: it advances the first offsets of queues, by a record
  *     Survey (background)   counts each queue's retained bytes, and finds its expired messages
- *   LogPace  decides WHEN space returns: it picks the oldest segments once enough of the log is deleted messages
+ *   LogPace  decides WHEN space returns: it picks the oldest segments once enough of their messages are deleted
  *     Compaction            moves every message that is still readable; then the log is trimmed
  * </pre>
- * The two are independent for safety: a trim deletes nothing that a reader can see, whatever the counts say, except
- * superseded messages of compacted topics. Start at {@link io.ternmq.shard.retention.Expiry}.
+ * For safety, trimming does not rely on the counts: it deletes nothing that a reader can see, except superseded
+ * messages of compacted topics. Start at {@link io.ternmq.shard.retention.Expiry}.
  */
 @NullMarked
 package io.ternmq.shard.retention;

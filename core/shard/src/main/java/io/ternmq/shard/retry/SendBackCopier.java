@@ -163,7 +163,8 @@ public final class SendBackCopier {
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (Names.isDeadLetterTopic(record.topic())) {
-            // Overwrite the original topic that was recorded for the group that dead-lettered the message.
+            // The existing value applies to the group that dead-lettered the message. For the current group, the
+            // original topic is the dead-letter topic.
             properties.put(PropertyNames.RETRY_TOPIC, record.topic());
         } else {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());

@@ -40,12 +40,18 @@ public final class FirstOffsets {
         heapBytes -= offsets == null ? 0 : heapBytes(topic, offsets);
     }
 
-    /** Includes the copy that the log keeps for its readers. */
+    /**
+     * Returns the estimated heap size of a topic's first offsets, including the copy that the log keeps for its
+     * readers.
+     */
     private static long heapBytes(String topic, long[] offsets) {
         return HeapBytes.ofOffsets(topic, 5 * offsets.length);
     }
 
-    /** Writes nothing if the partition is empty, so that the slice keeps the format of older versions. */
+    /**
+     * Writes one state partition's first offsets. If it has none, nothing is written, so that the checkpoint keeps the
+     * format of older versions.
+     */
     void write(int partition, RecordOutput out) {
         partitions
                 .get(partition)

@@ -85,7 +85,7 @@ public final class HalfMessages {
     }
 
     /**
-     * @param isUnapplied tests whether the state of the half message with a given id does not include this change yet
+     * @param isUnapplied given a half message's id, tests whether this change still has to be applied to that message
      */
     void apply(HalfMessageChange change, LongPredicate isUnapplied) {
         if (change instanceof HalfPrepared prepared) {

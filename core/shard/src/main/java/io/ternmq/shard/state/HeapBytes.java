@@ -23,7 +23,10 @@ public final class HeapBytes {
 
     private static final int PARTITION = 48;
 
-    /** Includes the retry and dead-letter topics, which the shard creates without a budget check. */
+    /**
+     * The estimate for a group. It includes the group's retry and dead-letter topics, which the shard creates without a
+     * budget check.
+     */
     private static final int GROUP = 1_000;
 
     private static final int MAP_ENTRY = 128;

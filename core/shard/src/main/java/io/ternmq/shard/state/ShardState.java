@@ -203,7 +203,8 @@ public final class ShardState {
 
     private void apply(QueuesTrimmed trimmed) {
         Topic topic = topics.get(trimmed.topic());
-        // Accepted corruption may hide the record that created the topic or a queue.
+        // The topic or a queue may be missing, if the record that created it was lost to corruption that an operator
+        // accepted.
         if (topic != null && trimmed.queues().stream().allMatch(queue -> topic.hasQueue(queue.queueId()))) {
             firstOffsets.apply(trimmed);
             trimmed.queues().forEach(queue -> effects.trimQueue(topic.queueNo(queue.queueId()), queue.offset()));
@@ -280,7 +281,7 @@ public final class ShardState {
         stamps[slice] = stamp;
         if (slice < GROUP_SLICES) {
             topics.restore(in);
-            if (!in.isAtEnd()) { // an older version wrote only topics
+            if (!in.isAtEnd()) { // checkpoints of older versions end after the topics
                 deduplication.restore(in, this::deduplicationMs);
             }
             while (!in.isAtEnd()) {

@@ -36,7 +36,7 @@ final class StateDigest {
         }
     }
 
-    /** Independent of the process and of iteration order. */
+    /** Returns a hash that does not depend on the process or on the iteration order. */
     private static long hash(Map<String, String> attributes) {
         long hash = 0;
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {

@@ -77,8 +77,9 @@ public final class LogTail {
      * Reads the next chunk.
      *
      * @param from the position to resume from; at most the committed position
-     * @param consumer receives each message, in order within a queue; the record is valid only during the call. A
-     *     moved message has its original position, because callers compare that with the chunk's end and resume from it
+     * @param consumer receives each message, in order within a queue; the record is valid only during the call. A moved
+     *     message is reported with its original position, because callers compare that position with the chunk's end
+     *     and resume from it
      * @return the position to resume from next
      */
     public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {

@@ -33,7 +33,10 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
     /** The read limit per query; the result is incomplete once it is reached. */
     static final int READS_MAX = 50_000;
 
-    /** The same limit as for cascading a slot's timers into finer slots, because the reads may hit the disk. */
+    /**
+     * The maximum number of messages read per iteration. The reads may hit the disk, so the limit is the same as for
+     * moving timers between slots.
+     */
     private static final int READS_PER_ITERATION = SlotMessages.COUNT_MAX;
 
     private static final int ENTRIES_PER_ITERATION = 16_384;
@@ -181,7 +184,7 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
     private int scanSlot(Decision decision, Timers timers, ReadScratch scratch) {
         int slot = TimerSlots.queueId(level, slotNumber);
         int queueNo = PlaceTimer.topic(decision).queueNo(slot);
-        // a key filter avoids reading almost all messages
+        // With a key filter, almost no message has to be read, so more entries can be scanned at once.
         int countMax = query.uniqueKey().isEmpty() ? READS_PER_ITERATION : COPIED_COUNT;
         int count = queues.copy(queueNo, offset, countMax, entries);
         if (count == 0) {
@@ -203,7 +206,7 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
         return isUnfired(timers, slot, entries, i) && !timers.isCancelled(slot, entries.offset(i));
     }
 
-    /** Includes cancelled timers. */
+    /** Returns whether the timer has not fired yet, even if it was cancelled. */
     static boolean isUnfired(Timers timers, int slot, IndexEntries entries, int i) {
         boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
         long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));
@@ -218,7 +221,7 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
         }
     }
 
-    /** A level's messages are due in store order. */
+    /** Scans one delay level, whose messages are due in the order in which they were stored. */
     private void scanDelayLevel(Decision decision, ReadScratch scratch) {
         Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
         long from = Math.max(delayOffset, decision.state().delayCursors().next(delayLevel));

@@ -22,7 +22,7 @@ import java.util.Objects;
  */
 public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private static final int STEPS = TimerSlots.COUNT + DelayLevels.LEVEL_MAX;
-    /** The size of a chunk's messages; ignored for its first message. */
+    /** The maximum total size of a chunk's messages. The first message is always included. */
     private static final int BYTES_MAX = 1 << 20;
 
     private final QueueIndex queues;
@@ -88,7 +88,8 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
                 return;
             }
             if (offset < decision.nextOffset(queueNo)) {
-                return; // moved here in the current batch, and readable once that is committed
+                // Timers moved to this queue in the current batch are not readable until the batch is committed.
+                return;
             }
         }
     }

@@ -33,7 +33,7 @@ final class SlotOrder {
     private long second = -1;
     private long cursor;
     private long scannedTo;
-    /** Greater keys are left for a later pass. */
+    /** The greatest sort key in this pass; timers with greater keys are left for a later pass. */
     private long lastKey = Long.MAX_VALUE;
     /**
      * No timer may fire until the scan reaches this offset, because earlier entries may have been uncommitted when the

@@ -266,7 +266,10 @@ public final class TimedDelivery implements Relocator {
         return bytes;
     }
 
-    /** Returns the time by which a timer of the current second is sorted, or -1 if there is none at the offset. */
+    /**
+     * Returns the time used to order the timer at this offset of the current second's slot, or -1 if there is no such
+     * timer.
+     */
     long placedMs(long offset) {
         int count = log.queues().copy(queueNo(handSlot()), offset, 1, entries);
         return count == 0 || entries.firstOffset() != offset

@@ -47,7 +47,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
 
     private static final int ROUTE_POLLS_MAX = 100;
 
-    /** Never reached, because each request has a shorter timeout of its own. */
+    /** The timeout for awaiting a result. It is never reached, because each request has a shorter timeout. */
     private static final Duration AWAIT_MAX = Duration.ofDays(1);
 
     private final NameServers nameServers;

@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request that acknowledges messages of one group at one broker. It lingers in the connection while an
- * earlier one is in flight. Until it is written, any thread may {@link #join} it.
+ * The request that acknowledges messages of one group at one broker. The connection holds it back while an earlier such
+ * request is in flight. Until it is written, any thread may add acknowledgements with {@link #join}.
  */
 final class AckCall extends Request implements RequestBatcher {
     private static final int HELD_BYTES = 256;
 
-    /** Half the limit of a TernMQ server. */
+    /** The maximum number of acknowledgements per request, which is half of what a TernMQ server accepts. */
     static final int COUNT_MAX = 4_096;
 
     private final PopContext context;
@@ -32,7 +32,10 @@ final class AckCall extends Request implements RequestBatcher {
 
     private final AtomicBoolean submitted = new AtomicBoolean();
 
-    /** Replaced when the request finishes, so that it keeps no message on the heap. */
+    /**
+     * The acknowledgements to send. Replaced when the request finishes, so that a finished request references no
+     * messages.
+     */
     private PendingAcks acks = new PendingAcks();
 
     private boolean sealed;

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * acknowledgements wait briefly so that they share a write with its next receive. Thread-safe.
  */
 final class AckSender {
-    /** The longest wait for the next receive. */
+    /** The longest time that acknowledgements wait for the member's next receive request. */
     private static final Duration DELAY_MAX = Duration.ofMillis(10);
 
     private final PopContext context;
@@ -60,7 +60,8 @@ final class AckSender {
         if (earlier != null) {
             earlier.submit();
         }
-        // Read after the put, so that a concurrent flush either finds the call or has already turned delays off.
+        // Read 'delays' after the put, so that a concurrent flush either finds this call or has already turned delays
+        // off.
         if (!delays || !call.mayBatch()) {
             call.submit();
             return;

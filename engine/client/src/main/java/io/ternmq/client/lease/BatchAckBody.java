@@ -10,7 +10,10 @@ import java.util.Map;
 
 /** Encodes a batch acknowledgement: one bitmap of offsets for each queue of each POP response. */
 final class BatchAckBody {
-    /** Limits a bitmap, which has one bit for each offset from the queue's first one in the POP response. */
+    /**
+     * The maximum size of a bitmap. It has one bit per offset, starting at the queue's first offset in the POP
+     * response.
+     */
     private static final int BITS_MAX = 8_192;
 
     private BatchAckBody() {}
@@ -43,7 +46,7 @@ final class BatchAckBody {
         return bit >= 0 && bit < BITS_MAX;
     }
 
-    /** @param acks all for one broker, and all {@link #fits fit} */
+    /** @param acks must all be for the same broker, and each must pass {@link #fits} */
     static byte[] encode(String group, PendingAcks acks) {
         Map<PopKey, BitSet> offsets = offsets(acks);
         return JsonText.of(json -> write(json, acks.handle(0).receipt().broker(), group, offsets));
@@ -73,7 +76,7 @@ final class BatchAckBody {
     }
 
     /** Groups offsets by POP response. Acknowledgements of the same response are usually adjacent. */
-    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    @SuppressWarnings("ReferenceEquality") // the identity comparison is only a fast path
     private static Map<PopKey, BitSet> offsets(PendingAcks acks) {
         Map<PopKey, BitSet> offsets = new LinkedHashMap<>();
         int next = 0;
