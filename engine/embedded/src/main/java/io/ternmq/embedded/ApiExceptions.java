@@ -29,7 +29,8 @@ final class ApiExceptions {
                     NOT_PERMITTED,
                     UNAUTHENTICATED -> new InvalidRequestException(detail);
             case UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN ->
-                new OutcomeUnknownException(detail); // an unknown transaction has already ended
+                // the broker no longer knows a transaction that has already ended, so its outcome is unknown
+                new OutcomeUnknownException(detail);
             case BUSY -> new BusyException(detail);
             case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
             case STOPPED -> new ClosedException(detail);

@@ -60,10 +60,10 @@ final class EmbeddedClient implements Client {
     }
 
     /**
-     * Blocks briefly while the shard is overloaded, unless called on an engine thread.
+     * Submits a command. An application thread blocks briefly while the shard is overloaded.
      *
-     * @throws ClosedException if the engine is closed, unless called on an engine thread: a request's later steps run
-     *     there, and must get to its response
+     * @throws ClosedException if the engine is closed. An engine thread gets false instead, so that it can still
+     *     complete the request that it is processing
      */
     @Override
     public boolean submit(Command command) {

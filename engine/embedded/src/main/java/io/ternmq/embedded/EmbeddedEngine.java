@@ -120,7 +120,7 @@ final class EmbeddedEngine implements Engine {
     /** Blocks until the shard has processed everything that is due and the resulting deliveries have been read. */
     private void processDue() {
         node.awaitSchedules();
-        awaitRound(); // the first round may have started before the clock advanced
+        awaitRound(); // wait for two rounds, because the first may have started before the clock advanced
         awaitRound();
         readers.awaitIdle();
     }

@@ -11,13 +11,13 @@ import java.util.Map;
 /** The members of each group in this process. Thread-safe. */
 final class EmbeddedGroupMembers {
 
-    /** A member stays listed until it leaves. */
+    /** How long the admin interface lists a member: effectively forever, until the member leaves. */
     private static final long LISTED_MS = Long.MAX_VALUE / 2;
 
     private final Map<String, Map<EmbeddedMember, Runnable>> groups = new LinkedHashMap<>();
     private final Pollers listed;
 
-    /** @param listed shows the members to the admin interface */
+    /** @param listed the registry from which the admin interface lists the members */
     EmbeddedGroupMembers(Pollers listed) {
         this.listed = listed;
     }

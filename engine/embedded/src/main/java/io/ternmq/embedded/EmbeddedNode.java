@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * An embedded queue as a node with one shard, which gives it a server's admin code and lets a console serve it. The
+ * Wraps an embedded queue as a node with one shard, so that the server's admin code and the console work with it. The
  * node is built on first use, because most applications never need it. Thread-safe.
  */
 public final class EmbeddedNode {

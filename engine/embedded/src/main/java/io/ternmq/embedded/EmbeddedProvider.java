@@ -33,7 +33,10 @@ public final class EmbeddedProvider implements EngineProvider {
     private static final String FILE = "file";
     private static final String MEMORY = "mem";
 
-    /** Added to the configured memory, because even a small queue's index has files of a fixed size. */
+    /**
+     * Memory for the index, in addition to the configured size. Even a small queue needs it, because index files have a
+     * fixed size.
+     */
     private static final long INDEX_BYTES = 32L << 20;
 
     /** The same name as in a server's data directory. */

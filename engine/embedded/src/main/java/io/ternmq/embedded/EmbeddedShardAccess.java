@@ -21,8 +21,8 @@ final class EmbeddedShardAccess implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /**
-     * The maximum number of polls for mailbox capacity. They add up to two seconds, unless the sleeps between them
-     * take longer than requested.
+     * How many times a blocked caller checks for mailbox capacity. The sleeps between the checks add up to about two
+     * seconds.
      */
     private static final int POLLS_MAX = 40_000;
 

@@ -115,7 +115,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     private void check(HalfMessage half, StoredMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         if (!group.equals(half.producerGroup())) {
-            return; // belongs to another application that used this directory earlier
+            return; // the message belongs to another application that used this directory earlier
         }
         if (EngineMQ.isOpen(message)) {
             CompletableFuture<Void> unused =

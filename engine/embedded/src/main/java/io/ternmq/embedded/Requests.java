@@ -29,7 +29,7 @@ final class Requests implements AutoCloseable {
     /** @param send sends the message with these system properties */
     CompletableFuture<StoredMessage> request(
             OutgoingMessage message, Duration timeout, Function<Map<String, String>, CompletableFuture<Boolean>> send) {
-        // an id that the application has chosen may be in use by another request
+        // add a unique suffix to an application-chosen id, because another request may use the same id
         String correlation = message.id() + (message.message().id().isPresent() ? "#" + number.incrementAndGet() : "");
         return waiting.request(
                 correlation, timeout, () -> send.apply(Map.of(PropertyNames.CORRELATION_ID, correlation)));

@@ -22,7 +22,7 @@ import java.util.concurrent.FutureTask;
  * @param isPooled whether the connections come from a pool, in which case idle connections are returned to it
  * @param dialect the SQL dialect for the database product and the schema version
  * @param timeMs the time on the database's clock at startup
- * @param hidden as in {@link Schema#hidden}
+ * @param hidden the reason why some stored data is not visible, if any; see {@link Schema#hidden}
  */
 record Database(
         BorrowedConnection.Source source, boolean isPooled, Dialect dialect, long timeMs, Optional<String> hidden) {

@@ -23,7 +23,7 @@ import javax.sql.DataSource;
 /** Where connections come from: a JDBC URL, or the application's {@link DataSource}. Thread-safe. */
 sealed interface DatabaseAddress {
 
-    /** @param multiQueries whether to ask MySQL's drivers for multi-statement strings; a DataSource has its own settings */
+    /** @param multiQueries whether to enable {@code allowMultiQueries} in MySQL's drivers; ignored for a DataSource */
     Connection connect(boolean multiQueries) throws SQLException;
 
     /**

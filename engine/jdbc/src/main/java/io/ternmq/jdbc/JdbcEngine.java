@@ -88,7 +88,7 @@ public final class JdbcEngine implements Engine {
     private final Session reading;
     private final Session checkpointing;
 
-    /** For slow work and for application callbacks. */
+    /** The session that runs slow work and application callbacks. */
     private final Session background;
 
     private final Session recalling;
@@ -244,8 +244,8 @@ public final class JdbcEngine implements Engine {
     }
 
     /**
-     * Limits the heap for prefetched and unacknowledged messages. One group may use a quarter of it for one topic. Call
-     * before anything is consumed.
+     * Limits the heap for prefetched and unacknowledged messages. One group may use a quarter of the limit per topic.
+     * Call before anything is consumed.
      */
     public void limitReadAhead(long bytesMax) {
         tail.limitReadAhead(bytesMax);

@@ -37,8 +37,8 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     /**
-     * Opens the queue for a server. It deletes the expired messages of topics without their own retention only if
-     * {@code retention.time} is set, because it does not know the applications' retention time otherwise.
+     * Opens the queue for a server. The server always applies per-topic retention. It applies the default retention
+     * only if {@code retention.time} is set, because it cannot know which value the applications use.
      */
     public static JdbcEngine openForServer(String url, String instance, Map<String, String> settings) {
         JdbcSettings parsed = JdbcSettings.of(settings);

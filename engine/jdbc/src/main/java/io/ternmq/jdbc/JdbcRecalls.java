@@ -87,7 +87,7 @@ record JdbcRecalls(
                     boolean isVisible = isSendVisible(connection, handle);
                     Row row = probe(connection, handle);
                     if (row == Row.PRESENT) {
-                        // deleted first, so that a crash cannot leave a deduplication id without its message
+                        // delete the deduplication id first, so that a crash cannot leave the id without its message
                         forgetId(connection, topic, handle);
                         return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
                     }

@@ -62,7 +62,7 @@ final class JdbcRetention {
     /** Whether the last pass left rows to delete. */
     private boolean isUnfinished;
 
-    /** The queue of topics with their own retention that this round has not finished yet. */
+    /** The topics whose per-topic retention still has to be applied in this round. */
     private final Deque<Integer> pendingTopics = new ArrayDeque<>();
 
     private record LogRow(long number, long beganMs, long ageMs) {}
@@ -109,7 +109,7 @@ final class JdbcRetention {
         }
     }
 
-    /** Continues the previous round if that ran out of time, so that every topic gets its turn. */
+    /** Applies per-topic retention. Topics left over from the previous round come first, so that none is starved. */
     void enforceTopics(Session background, boolean hasLease, long beganNanos) {
         Set<Integer> due = background.call("listing topics with a retention", topics::topics);
         due.stream().filter(topic -> !pendingTopics.contains(topic)).toList().forEach(pendingTopics::add);

@@ -38,7 +38,7 @@ public final class Wakeups {
     /** Wakes a caller by releasing a permit: immediately, or at the end of the running batch. */
     public void wake(Semaphore signal) {
         pending.add(signal);
-        if (activeBatches.get() == 0) { // otherwise the caller is woken when the running batch ends
+        if (activeBatches.get() == 0) { // during a batch, the wake-up is deferred until the batch ends
             wakeUpTo(Integer.MAX_VALUE);
         }
     }

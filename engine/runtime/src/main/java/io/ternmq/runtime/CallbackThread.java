@@ -109,7 +109,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
             sleep();
         }
         ended = true;
-        VarHandle.fullFence(); // see wake
+        VarHandle.fullFence(); // pairs with the fence in wake()
         drain();
     }
 
@@ -158,7 +158,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
 
     private void sleep() {
         sleeper = Thread.currentThread();
-        VarHandle.fullFence(); // see wake
+        VarHandle.fullFence(); // pairs with the fence in wake()
         if (queue.isEmpty() && !closing) {
             LockSupport.park(this);
         }

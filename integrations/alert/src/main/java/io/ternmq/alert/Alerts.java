@@ -176,9 +176,10 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         }
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        // shards do not sample this metric, and an older leader could not decode it
+        // shards do not sample the backup age, and a leader with an older version could not decode this metric
         metrics.remove(AlertMetric.BACKUP_AGE);
-        if (metrics.remove(AlertMetric.EXPIRING)) { // it is sampled with the lag, which an older leader can decode
+        // EXPIRING is sampled with the lag, so request the lag, which leaders with an older version can decode
+        if (metrics.remove(AlertMetric.EXPIRING)) {
             metrics.add(AlertMetric.LAG_SECONDS);
         }
         evaluator.update(
@@ -197,7 +198,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                 };
                 update(rule, found, nowMs);
             } catch (RejectedException | AdminException unknown) {
-                // If the cause is a stopped server, another rule raises an alert for that.
+                // Debug level is enough: if a stopped server caused this failure, another rule raises an alert.
                 LOG.debug(
                         "Failed to evaluate alert rule {}, skipping it this round: {}",
                         rule.name(),
@@ -207,7 +208,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     }
 
     private synchronized void update(AlertRule rule, List<RuleViolation> found, long nowMs) {
-        if (rule.equals(rules.get(rule.name()))) { // otherwise the rule changed during the evaluation
+        if (rule.equals(rules.get(rule.name()))) { // discard the result if the rule was edited or deleted meanwhile
             active.update(rule, found, nowMs);
         }
     }
@@ -253,7 +254,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                 return;
             }
             notifier.delivered(notification, clock.time());
-            if (problem != null) { // not retried, since the other recipients would get duplicates
+            if (problem != null) { // a partial delivery is not retried, because some recipients would get duplicates
                 notifier.report(problem);
                 LOG.warn("Alert channel {}: {}", notifier.channel().name(), problem);
             }
@@ -264,13 +265,13 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private void persistNotified(ChannelNotifier notifier, NotifiedAlerts notified) {
         String name = notifier.channel().name();
         synchronized (this) {
-            if (notifiers.get(name) != notifier) { // deleted or replaced in the meantime
+            if (notifiers.get(name) != notifier) { // the channel was deleted or replaced meanwhile
                 return;
             }
         }
         try {
             store.put(EntryKind.TOLD, name, notified);
-        } catch (RejectedException full) { // the notification is repeated after a restart
+        } catch (RejectedException full) { // at worst, the notification is sent again after a restart
             LOG.warn("Failed to persist the notification state of alert channel {}: {}", name, full.detail());
         }
     }
@@ -287,7 +288,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             return new Attempt(true, null);
         } catch (DeliveryException failure) {
             return new Attempt(failure.isPartial(), failure.getMessage());
-        } catch (RuntimeException failed) { // otherwise the channel would stay busy forever
+        } catch (RuntimeException failed) { // an uncaught exception would leave the channel busy forever
             LOG.error("Unexpected failure while notifying alert channel {}", channel.name(), failed);
             return new Attempt(false, failed.toString());
         }

@@ -44,7 +44,7 @@ final class ChannelNotifier {
         return notified;
     }
 
-    /** Leaves out the secrets. */
+    /** Returns the channel's settings and status, without its secrets. */
     AlertAdmin.ChannelStatus status() {
         MailServer mail = channel.mail();
         return new AlertAdmin.ChannelStatus(

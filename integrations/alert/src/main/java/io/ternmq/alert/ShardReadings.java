@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Reads the sample of each shard. After one missed response a shard's previous sample is reused; after two the shard
- * counts as down, unless its leader merely runs an earlier version. One thread at a time.
+ * Reads the metric sample of each shard. If a shard misses one response, its previous sample is reused. If it misses
+ * two in a row, it counts as down, unless its leader runs an older version that cannot be sampled. Not thread-safe.
  */
 final class ShardReadings {
     private final Map<String, Reading> last = new HashMap<>();

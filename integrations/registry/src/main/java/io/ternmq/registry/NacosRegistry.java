@@ -67,8 +67,8 @@ final class NacosRegistry implements Registry {
                 "preserved.heart.beat.interval",
                 Long.toString(timeToLive.toMillis() / RegistryRegistration.RENEWALS_PER_TTL));
         metadata.put("preserved.heart.beat.timeout", timeToLiveMs);
-        // Deleted as soon as it is unhealthy, because Nacos lists unhealthy instances as healthy if there are no
-        // others.
+        // Let Nacos delete the instance as soon as it is unhealthy. If no instance is healthy, Nacos lists the
+        // unhealthy ones as healthy.
         metadata.put("preserved.ip.delete.timeout", timeToLiveMs);
         Map<String, String> parameters = parameters(instance);
         parameters.put("enabled", Boolean.toString(instance.isReady()));
@@ -155,7 +155,7 @@ final class NacosRegistry implements Registry {
         return parameters;
     }
 
-    /** Sends a request, logging in first if necessary, and once more if the token has expired. */
+    /** Sends a request, logging in first if necessary. If the token has expired, logs in again and retries once. */
     private Response send(String method, Route route, Map<String, String> parameters)
             throws IOException, InterruptedException {
         boolean isNewLogin = !access.credentials().isEmpty() && token.isEmpty();
@@ -174,7 +174,7 @@ final class NacosRegistry implements Registry {
         token = "";
         Response response = sendToEitherApi(
                 POST, LOGIN, "", form(Map.of("username", access.user(), "password", access.password())));
-        if (!response.isSuccess()) { // a wrong password is a 500 without a reason in some versions
+        if (!response.isSuccess()) { // some Nacos versions report a wrong password as a bare status 500
             throw new RegistryRejectedException(
                     "the login failed with the status " + response.status() + " (expected: a valid USER:PASSWORD)");
         }

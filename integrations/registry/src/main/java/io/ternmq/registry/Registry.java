@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The operations of a registry on the name in one address. All methods block. Used by one thread, which may be interrupted. */
+/**
+ * A registry client for the one service or key that a {@link ServiceAddress} names. All methods block. Used by one
+ * thread, which may be interrupted.
+ */
 interface Registry extends AutoCloseable {
 
     /** Registers a server or replaces its entry. The entry expires after the time to live unless it is renewed. */
@@ -23,8 +26,8 @@ interface Registry extends AutoCloseable {
     List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException;
 
     /**
-     * Returns the text stored under the name, or empty if there is no such key. Waits like {@link #find}; an instance
-     * is used for only one of the two.
+     * Returns the text stored under the name, or empty if there is no such key. Waits like {@link #find}; do not call
+     * both methods on the same object.
      */
     Optional<String> read(Duration waitMax) throws IOException, InterruptedException;
 

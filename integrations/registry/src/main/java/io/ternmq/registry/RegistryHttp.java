@@ -117,7 +117,8 @@ final class RegistryHttp {
             throw new ResponseTimeoutException(
                     server + " did not respond within " + request.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
-            // etcd ends its errors with a trailer, on which the JDK's client fails if assertions are enabled.
+            // Use an error response even if reading it failed. etcd ends error responses with an HTTP trailer, which
+            // makes the JDK's client fail if assertions are enabled.
             HttpResponse.ResponseInfo received = head.get();
             if (received != null && received.statusCode() >= CLIENT_ERROR) {
                 return new Response(received.statusCode(), received.headers(), body.text());

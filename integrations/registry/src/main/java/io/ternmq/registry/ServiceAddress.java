@@ -51,7 +51,7 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
         return parse(text, false);
     }
 
-    /** Like {@link #parse}, but the name is that of a key, which may be a path except in Nacos. */
+    /** Like {@link #parse}, but for the address of a key. The key may be a path, except in Nacos. */
     public static ServiceAddress parseKey(String text) {
         return parse(text, true);
     }

@@ -81,7 +81,9 @@ final class ZooKeeperRegistry implements Registry {
         }
     }
 
-    /** Not {@code List.of}, because ZooKeeper asks the list whether it contains null. */
+    /**
+     * Returns the ACL for a new node. Avoids {@code List.of}, which throws when ZooKeeper calls {@code contains(null)}.
+     */
     private List<ACL> acl(boolean isReadable) {
         if (access.credentials().isEmpty()) {
             return Arrays.asList(new ACL(Perms.ALL, ANYONE));
@@ -178,7 +180,7 @@ final class ZooKeeperRegistry implements Registry {
         }
         ZooKeeper client = current.awaitConnection(RegistryHttp.TIMEOUT);
         if (client == null) {
-            // Starts over, because a ZooKeeper that has lost its data never accepts the session again.
+            // Discard the session, because a ZooKeeper that has lost its data would never accept it again.
             close();
             throw new IOException(String.join(",", address.servers()) + " cannot be connected to"
                     + (access.tls() == null ? "" : ", or the TLS handshake failed"));

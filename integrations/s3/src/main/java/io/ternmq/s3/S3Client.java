@@ -42,10 +42,13 @@ final class S3Client {
     private final S3Signature signature;
     private final EpochClock clock;
 
-    /** An object in a listing, with the bucket's own time. */
+    /** An object in a listing. Its modification time is by the storage server's clock. */
     record Listed(String name, long bytes, Instant modified) {}
 
-    /** One client for the process, created on first use, because Java 17 cannot close one. */
+    /**
+     * Holds the one HTTP client of the process, created on first use. It is shared because Java 17 cannot close an HTTP
+     * client.
+     */
     private static final class Shared {
         static final HttpClient HTTP = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -69,7 +72,7 @@ final class S3Client {
         return request("GET", path(name), NO_BODY, 0, Math.max(bytesMax, TEXT_BYTES_MAX));
     }
 
-    /** The bucket checks the bytes against their signed hash. */
+    /** Uploads an object. The server verifies the bytes against the hash in the request's signature. */
     void put(String name, byte[] bytes, int length) throws IOException {
         byte[] unused = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
     }

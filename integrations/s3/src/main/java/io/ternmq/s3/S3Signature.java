@@ -86,7 +86,8 @@ final class S3Signature {
                     + (file == null ? "the environment, or in the file that ?credentials=FILE names" : file) + ")");
         }
         for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN)) {
-            // The HTTP client would quote the header in its error, which is logged and shown in the status.
+            // Reject invalid characters here. The HTTP client's own error would quote the credentials, and errors are
+            // logged and shown in the status.
             if (!values.getOrDefault(name, "").matches("\\p{Print}*")) {
                 throw new IOException("credentials: " + name + " (expected: printable ASCII, without a line break)");
             }

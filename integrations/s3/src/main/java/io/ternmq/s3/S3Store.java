@@ -48,7 +48,7 @@ final class S3Store implements BackupStore {
     @Override
     public Closeable lock() throws IOException {
         String own = LOCK + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        client.list(LOCK); // some servers create a missing bucket on the first write
+        client.list(LOCK); // fails if the bucket is missing, which some servers would create on a write
         renewedMs = clock.time();
         client.put(own, new byte[0], 0);
         try {
@@ -86,7 +86,7 @@ final class S3Store implements BackupStore {
         try {
             client.delete(own);
         } catch (IOException unreachable) {
-            // the lock expires by itself, and the backup is complete or has its own error
+            // ignored: the lock expires by itself, and the backup's result is unaffected
         }
     }
 

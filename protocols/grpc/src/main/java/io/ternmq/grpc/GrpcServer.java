@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves RocketMQ v5 gRPC clients, as a gateway or of one shard whenever this node leads it. Uses the node's
- * event loops and no other threads.
+ * Serves RocketMQ v5 gRPC clients. It acts either as a gateway to all shards, or as the server of one shard while this
+ * node leads that shard. Uses the node's event loops and no other threads.
  */
 public final class GrpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
@@ -80,10 +80,10 @@ public final class GrpcServer implements AutoCloseable {
     private boolean isStarted;
     private volatile @Nullable ServerChannel listener;
 
-    /** All that belongs to the current leadership; null while there is none. */
+    /** The gRPC service for the current term as leader; null while this server is not serving. */
     private volatile @Nullable ServerServiceDefinition service;
 
-    /** Creates a server that binds its port when it first serves. */
+    /** Creates a server. Its port is bound by the first call of {@code serve}. */
     public GrpcServer(GrpcSettings settings, Node node, EventLoops eventLoops) {
 
         this.sendRate = settings.sendRate();
@@ -186,7 +186,7 @@ public final class GrpcServer implements AutoCloseable {
         return created;
     }
 
-    /** Serves a tunnel from a gateway as if the port had accepted it. Callable from any thread. */
+    /** Handles a tunnel from a gateway like a newly accepted connection. Callable from any thread. */
     public void adopt(Channel tunnel) {
         Objects.requireNonNull(listener).pipeline().fireChannelRead(tunnel);
     }
@@ -196,8 +196,8 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Tells the clients to make further calls on new connections. Call it again until it returns true, which means that
-     * only long polls and streams are left.
+     * Sends GOAWAY, so that clients make further calls on new connections. Call this repeatedly until it returns true,
+     * which means that only long polls and streams are left.
      */
     public boolean retire() {
         if (isAccepting) {

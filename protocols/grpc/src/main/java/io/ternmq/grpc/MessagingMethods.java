@@ -60,7 +60,7 @@ final class MessagingMethods {
         add(MessagingServiceGrpc.getGetOffsetMethod(), offsets::get);
         add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);
 
-        // needs lite topics
+        // this method needs RocketMQ's lite topics, which TernMQ does not have
         add(
                 MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),
                 (grpcCall, request) ->

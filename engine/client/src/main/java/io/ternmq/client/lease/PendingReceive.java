@@ -134,7 +134,8 @@ final class PendingReceive {
                     return;
                 }
                 if (failure != null && remainingMs() > RETRY_DELAY.toMillis()) {
-                    // The broker may be back after a leader election, long before the other polls time out.
+                    // Poll again soon: after a leader election, the broker may be back long before the other polls time
+                    // out.
                     schedule(RETRY_DELAY, () -> listen(broker, false));
                 }
                 if (isAwaited) {
@@ -204,7 +205,7 @@ final class PendingReceive {
     }
 
     private List<LeasedMessage> filter(List<LeasedMessage> received) {
-        if (topic.tags().matches(Optional.empty())) { // only a filter without tags accepts a message without one
+        if (topic.tags().matches(Optional.empty())) { // a filter that accepts untagged messages does not filter by tag
             return received;
         }
         List<LeasedMessage> matching = new ArrayList<>(received.size());

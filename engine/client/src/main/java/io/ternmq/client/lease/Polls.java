@@ -42,7 +42,7 @@ final class Polls {
         }
         CompletableFuture<?> unused = request.get().whenComplete((received, failure) -> {
             if (failure == null) {
-                // Buffered first: a receive must either join this poll or find its messages.
+                // Buffer the messages before removing the poll, so that a receive either joins the poll or finds them.
                 buffer.accept(received);
             }
             byBroker.remove(broker, created);

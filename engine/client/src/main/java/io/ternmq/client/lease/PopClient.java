@@ -32,8 +32,9 @@ import java.util.function.UnaryOperator;
 public final class PopClient {
 
     /**
-     * The most messages per receive. Servers with a lower limit return fewer. A consumer may hold three times as many,
-     * which must leave other members some of a partition's 8,192 in-flight messages.
+     * The maximum number of messages per receive; a server with a lower limit returns fewer. A consumer may hold three
+     * times this number. That total must stay below a partition's limit of 8,192 in-flight messages, so that other
+     * members get messages too.
      */
     public static final int RECEIVE_MAX = 2_560;
 
@@ -74,10 +75,10 @@ public final class PopClient {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of " + context.group() + " has left"));
         }
-        // Only a consumer with fast handlers asks for more than RECEIVE_MAX.
+        // Send the pending acks. A large receive indicates fast handlers, so later acks then wait for the next flush.
         acks.flush(request.countMax() > GroupMember.RECEIVE_MAX);
         if (closed) {
-            acks.flush(false); // closed meanwhile
+            acks.flush(false); // closed concurrently, so stop delaying acks
         }
         TopicBuffer buffer = new TopicBuffer(request.topic());
         List<LeasedMessage> earlier = buffer.pollBuffered(request);
@@ -201,7 +202,8 @@ public final class PopClient {
                 .field("topic", RetryTopics.realTopic(handle.mark(), topic, context.group()))
                 .field("queueId", handle.queueId())
                 .field("extraInfo", handle.encode())
-                .field("offset", handle.offset()); // no bname: a server would take an extension with it for a retry
+                // the field "bname" is omitted, because with it a server would treat a lease extension as a retry
+                .field("offset", handle.offset());
         return customizer.apply(call).to(serverConnection, response -> {
             if (response.code() != ResponseCode.SUCCESS) {
                 throw AckCall.toException(what, response);
@@ -243,7 +245,7 @@ public final class PopClient {
                 response -> null);
     }
 
-    /** Returns whether the brokers that have been probed are all TernMQ servers. */
+    /** Returns whether all brokers probed so far are TernMQ servers, which do not count a release as an attempt. */
     public boolean releasesFreely() {
         return context.servers().areAllTern();
     }

@@ -41,7 +41,7 @@ final class PopHandle {
         return isShared;
     }
 
-    /** Returns the request that the last acknowledgement of these messages joined, or null. */
+    /** Returns the request that carries the latest acknowledgement made with this handle, or null. */
     @Nullable
     AckCall ackCall() {
         return ackCall;

@@ -24,7 +24,9 @@ final class PopResponseDecoder {
     private final OffsetTable attempts;
     private final Instant deadline;
 
-    /** False if the server states that no message comes from a retry topic, so that no record carries a handle. */
+    /**
+     * False if the server reports that no message is from a retry topic. Only retried records contain a receipt handle.
+     */
     private final boolean mayHaveRetries;
 
     private @Nullable PopHandle shared;
@@ -76,7 +78,7 @@ final class PopResponseDecoder {
     }
 
     /** Reuses the last handle, because the messages of one queue are adjacent. */
-    @SuppressWarnings("ReferenceEquality") // the reader reuses its partition, and a miss only costs a handle
+    @SuppressWarnings("ReferenceEquality") // partition objects are reused; a mismatch just creates a new handle
     private PopHandle shared(StoredMessage message) {
         PopHandle last = shared;
         if (message.partition() != sharedPartition
@@ -104,7 +106,7 @@ final class PopResponseDecoder {
                 queueId,
                 message.offset());
         if (start.isEmpty()) {
-            sharedPartition = null; // each message is then its own start
+            sharedPartition = null; // without the queue's start offset, each message needs its own handle
         }
         return handle(message, receipt, true);
     }

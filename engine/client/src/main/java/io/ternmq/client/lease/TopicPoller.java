@@ -29,10 +29,13 @@ final class TopicPoller {
     /** RocketMQ rejects larger batches. */
     private static final int COUNT_MAX = 32;
 
-    /** Up to this count, a TernMQ server keeps its response small. Above it, the client must. */
+    /**
+     * A TernMQ server limits the response size for requests of up to this many messages. For larger requests, the
+     * client must limit it.
+     */
     private static final int BULK_COUNT = 2_048;
 
-    /** Somewhat below the size at which a response delays the next one on its connection. */
+    /** The target size of a response. A much larger response would delay the next one on the same connection. */
     private static final long RESPONSE_BYTES = 448 << 10;
 
     private static final int ANY_QUEUE = -1;
@@ -51,7 +54,7 @@ final class TopicPoller {
     private final AtomicInteger turn = new AtomicInteger();
     private volatile boolean missing;
 
-    /** The most messages to ask for, judging by the sizes in the last response. */
+    /** The maximum number of messages to request, estimated from the message sizes in the last response. */
     private volatile int fittingCount = BULK_COUNT;
 
     TopicPoller(PopContext context, String topic) {

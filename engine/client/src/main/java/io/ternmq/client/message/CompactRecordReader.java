@@ -32,10 +32,11 @@ final class CompactRecordReader {
     private Instant storedAt = Instant.EPOCH;
 
     /**
-     * Properties that begin like those of the reference. Most differ only in the end of the id, which needs no array.
+     * A message's properties, stored as a prefix shared with a reference record plus a suffix of its own. Usually only
+     * the end of the message id differs, so the suffix fits in a long and needs no array.
      *
-     * @param own the rest of the properties; null if it has at most eight bytes
-     * @param lastEight otherwise ends with that rest, big-endian
+     * @param own the suffix; null if it has at most eight bytes
+     * @param lastEight holds the suffix in its low bytes, big-endian, if {@code own} is null
      */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record SharedDetails(

@@ -24,7 +24,7 @@ public final class ExactTagFilter implements Predicate<StoredMessage> {
         return new ExactTagFilter(Set.copyOf(FilterTags.of(filter)));
     }
 
-    /** Returns the messages that match; the same list if there is nothing to compare. */
+    /** Returns the messages that match. If the filter is not a tag filter, returns the given list. */
     public List<StoredMessage> matching(List<StoredMessage> messages) {
         return tags.isEmpty() ? messages : messages.stream().filter(this).toList();
     }

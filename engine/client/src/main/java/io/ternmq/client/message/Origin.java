@@ -38,7 +38,8 @@ public record Origin(
             byte[] properties = encoded.properties();
             PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(properties), 0, properties.length);
             while (scanner.next()) {
-                value = scanner.nameIs(PropertyNames.POP_CHECK) ? scanner.value() : value; // the last one counts
+                // if the property is repeated, its last value wins
+                value = scanner.nameIs(PropertyNames.POP_CHECK) ? scanner.value() : value;
             }
         }
         return value;

@@ -55,7 +55,10 @@ public final class RecordReader {
         return new CompactRecordReader(this, topic, body).read();
     }
 
-    /** Returns whether to ask for short forms. They do not suit a topic whose messages came from different topics. */
+    /**
+     * Returns whether to request compact records. They do not suit retry and dead-letter topics, whose messages come
+     * from different topics.
+     */
     public boolean acceptsCompact() {
         return !holdsOtherTopics;
     }
@@ -100,7 +103,7 @@ public final class RecordReader {
     }
 
     public StoredMessage message(MessageRecord record) {
-        // One pass, because each of the record's accessors would search for its field again.
+        // Decode the fields in one pass, because each accessor of the record would search for its field again.
         DirectBuffer buffer = record.buffer();
         int start = record.recordIndex();
         int sysFlag = record.sysFlag();
@@ -108,7 +111,8 @@ public final class RecordReader {
         byte[] stored = new byte[buffer.getInt(at - Integer.BYTES, ByteOrder.BIG_ENDIAN)];
         buffer.getBytes(at, stored);
         at += stored.length + MessageRecordLayout.topicLengthBytes(record.magic());
-        int topicLength = Byte.toUnsignedInt(buffer.getByte(at - 1)); // at most 255, in a field of either size
+        // The length field has one or two bytes. Its value is at most 255, so reading the last byte is enough.
+        int topicLength = Byte.toUnsignedInt(buffer.getByte(at - 1));
         String storedTopic = recordTopic.read(buffer, at, topicLength);
         at += topicLength + Short.BYTES;
         byte[] properties = new byte[start + record.totalSize() - at];

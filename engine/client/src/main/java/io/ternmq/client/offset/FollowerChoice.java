@@ -21,7 +21,7 @@ final class FollowerChoice {
 
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A full table is cleared, which sends each reader to the leader once. */
+    /** The maximum size of a table. A full table is cleared, so each reader's next pull goes to the leader. */
     private static final int ENTRIES_MAX = 16_384;
 
     private final NanoClock clock;

@@ -113,7 +113,7 @@ public final class PullClient {
         if (follower == null) {
             return pullFromLeader(request, records, deadlineNs);
         }
-        // No long poll: messages are waiting, and a frozen follower is noticed sooner.
+        // Do not long-poll: the follower should have messages, and a short timeout detects a frozen follower sooner.
         return pull(routeCache.connection(follower), request, records, nanoClock.nanoTime())
                 .exceptionallyCompose(failure -> {
                     if (WireErrors.cause(failure) instanceof UnavailableException) {

@@ -13,15 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchBodyWriter implements RequestWriter.Body {
 
-    /** So many messages are kept as they are, since a short batch would leave most of a chunk unused. */
+    /**
+     * The number of messages at the start of a batch that are not copied into a chunk, because a short batch would
+     * leave most of the chunk unused.
+     */
     private static final int UNPACKED_COUNT = 16;
 
-    /** A larger message is not worth a second copy. */
+    /** The maximum size of a message that is copied into a chunk. For larger ones the extra copy costs too much. */
     private static final int PACKED_BYTES_MAX = 512;
 
     private static final int CHUNK_BYTES = 4 * 1024;
 
-    /** Each is a {@link WireMessage}, or a {@link ByteBuffer} that is filled up to its position. */
+    /**
+     * The batch's content. Each part is a {@link WireMessage}, or a {@link ByteBuffer} with encoded messages up to its
+     * position.
+     */
     private final List<Object> parts = new ArrayList<>();
 
     private @Nullable ByteBuffer chunk;
@@ -56,7 +62,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
     }
 
     @Override
-    @SuppressWarnings("ByteBufferBackingArray") // the chunks are whole arrays
+    @SuppressWarnings("ByteBufferBackingArray") // each chunk is backed by a whole array, at offset 0
     public void writeTo(ByteBuf out) {
         ByteBuffer bytes = out.ensureWritable(length).nioBuffer(out.writerIndex(), length);
         for (Object part : parts) {
@@ -71,8 +77,8 @@ final class BatchBodyWriter implements RequestWriter.Body {
 
     private static void write(WireMessage message, ByteBuffer out) {
         out.putInt(message.batchedBytes())
-                .putLong(0) // magic, and the checksum, which the broker computes
-                .putLong(message.body().length) // a flag of 0, and the length
+                .putLong(0) // the magic number and the checksum are 0; the broker computes the checksum
+                .putLong(message.body().length) // two ints: the flag (0) and the body length
                 .put(message.body())
                 .putShort((short) message.properties().length)
                 .put(message.properties());

@@ -19,10 +19,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to one partition that share a request. Each gets its own receipt; a failure applies to all.
+ * One request that carries several sends to the same partition. Each send gets its own receipt; a failure applies to
+ * all.
  *
- * <p>Senders append under the lock of the {@link SendAccumulator} until the batch is sealed. To its connection, the
- * batch is one request of the first message's size. It reserves and releases the capacity of the others itself.
+ * <p>Senders append under the lock of the {@link SendAccumulator} until the batch is sealed. The connection counts only
+ * the first message against its limits. The batch itself reserves and releases the capacity for the other messages.
  */
 final class BatchSend extends Request implements RequestBatcher {
 

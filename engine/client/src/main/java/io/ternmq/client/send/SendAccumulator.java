@@ -18,7 +18,7 @@ import org.agrona.concurrent.EpochClock;
  */
 final class SendAccumulator {
 
-    /** After this many messages or bytes, batches are written even if they would otherwise wait. */
+    /** The number of added messages after which the batches are written, even if they would otherwise be held back. */
     private static final int FLUSH_COUNT = 2_048;
 
     private static final int FLUSH_BYTES = 512 * 1024;
@@ -37,7 +37,10 @@ final class SendAccumulator {
         this.callbacks = callbacks;
     }
 
-    /** A request has one creation time, so the message's own is ignored. */
+    /**
+     * Adds a message to its partition's open batch. All messages of a batch share one creation time, because the
+     * request has only one field for it.
+     */
     synchronized void add(ServerConnection connection, WireMessage message, SendListener<SendReceipt> listener) {
         BatchSend batch = open.get(message.partition());
         if (batch == null || !batch.tryAppend(connection, message, listener)) {
@@ -59,7 +62,7 @@ final class SendAccumulator {
     private void flush() {
         unflushedCount = 0;
         unflushedBytes = 0;
-        // A copy, because a connection that has ended fails its batches during the call.
+        // Iterate over a copy: a closed connection fails its batches during flushSoon(), which modifies the map.
         for (BatchSend batch : open.values().toArray(new BatchSend[0])) {
             batch.connection().flushSoon();
         }
@@ -68,7 +71,8 @@ final class SendAccumulator {
     /** Submits a send that has a request of its own. Later messages of the partition cannot overtake it. */
     void submitAlone(ServerConnection connection, Partition partition, Request request) {
         connection.submit(request);
-        // Only afterwards: until then, another thread can open a batch that is ahead of the request.
+        // Remove the open batch only after the submit. Before the submit, another thread could still open a batch that
+        // is queued ahead of the request.
         synchronized (this) {
             open.remove(partition);
         }

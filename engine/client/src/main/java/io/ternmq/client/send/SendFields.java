@@ -15,7 +15,10 @@ final class SendFields {
         return write(out, code, context, encoded, encoded.properties());
     }
 
-    /** The header of a batch carries no properties. Receipts do not need the ids that the response would list. */
+    /**
+     * Writes the header of a batch, which has no properties. It asks the server to omit the message ids from the
+     * response, because the client already knows them.
+     */
     static RequestWriter writeBatch(RequestWriter out, int code, SendContext context, WireMessage first) {
         return write(out, code, context, first, NONE).field("m", "true").field(SendRequest.WITHOUT_IDS, "true");
     }

@@ -32,7 +32,7 @@ public record WireMessage(
         return receipt(id, queueId, offset, recallHandle);
     }
 
-    /** Returns the receipt of another message to the same partition. */
+    /** Returns a receipt for the message with the given id, which was sent to the same partition as this one. */
     SendReceipt receipt(String otherId, int queueId, long offset, Optional<String> recallHandle) {
         Partition stored =
                 queueId == partition.id() ? partition : new Partition(partition.topic(), partition.broker(), queueId);

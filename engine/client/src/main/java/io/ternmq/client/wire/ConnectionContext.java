@@ -34,7 +34,7 @@ final class ConnectionContext {
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-    /** Netty's default limit of 64 KiB per read would copy a large response many times. */
+    /** Allows reads of up to 1 MiB. With Netty's default of 64 KiB, a large response would be copied many times. */
     private static final RecvByteBufAllocator READ_SIZES = new AdaptiveRecvByteBufAllocator(64, 2 * 1024, 1024 * 1024);
 
     private final Transport transport;

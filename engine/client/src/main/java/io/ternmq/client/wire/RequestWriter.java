@@ -155,7 +155,10 @@ public final class RequestWriter {
         encoder.field(RequestSigner.SIGNATURE, by.signature(signed.values(), body));
     }
 
-    /** A buffer for a large body has room for the next one too, since growing would copy it. */
+    /**
+     * Returns the buffer, allocating it if needed. For a large body it gets spare capacity for the next body, because
+     * growing the buffer would copy it.
+     */
     private ByteBuf ensureBuffer(int bodyBytes) {
         ByteBuf out = buffer;
         if (out == null) {

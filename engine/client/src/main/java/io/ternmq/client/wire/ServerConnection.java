@@ -141,7 +141,7 @@ public final class ServerConnection {
         }
     }
 
-    /** Writes the batches that are held back, however many are in flight. Any thread. */
+    /** Writes the held-back batches, except lingering ones, despite the in-flight limit. Callable from any thread. */
     public void flushSoon() {
         isFlushRequested = true;
         requestDrain();
@@ -154,8 +154,8 @@ public final class ServerConnection {
     }
 
     /**
-     * Reserves in-flight capacity for one request; needed only for a request that joins a batch after its submission.
-     * A request larger than the byte limit is accepted if no other bytes are reserved. Any thread.
+     * Reserves in-flight capacity for one request; other classes call this only when they add a request to an already
+     * submitted batch. A request larger than the byte limit is accepted if no other bytes are reserved. Any thread.
      */
     public boolean reserve(int bytes) {
         if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {

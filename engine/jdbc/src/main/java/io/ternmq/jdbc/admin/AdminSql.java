@@ -28,7 +28,7 @@ record AdminSql(Session session, Dialect dialect, Duration timeout) {
     /** @param select as for {@link Dialect#sql} */
     <T> List<T> list(String select, Statements.RowReader<T> reader, List<?> values) {
         for (Object value : values) {
-            if (value instanceof String text && text.indexOf(0) >= 0) { // PostgreSQL would fail the statement
+            if (value instanceof String text && text.indexOf(0) >= 0) { // PostgreSQL rejects the NUL character
                 throw AdminException.invalid("text: '" + text.replace("\0", "\\0") + "' (expected: no NUL character)");
             }
         }

@@ -100,7 +100,7 @@ final class CatalogReader {
         return List.copyOf(topics.values());
     }
 
-    /** Returns a topic with just the partition of this row. */
+    /** Reads a row as a topic that contains only that row's partition. */
     private static TopicState partition(ResultSet row) throws SQLException {
         List<LogRange> parts = new ArrayList<>(List.of(new LogRange(JdbcPartition.read(row), row.getLong(8))));
         return new TopicState(row.getString(1), row.getInt(7), StoredAttributes.read(row, 9), parts);

@@ -66,7 +66,9 @@ public final class DatabaseAdmin extends SingleShardAdmin {
         areas.put(MonitorAdmin.class, new DatabaseMonitorAdmin(context, this));
     }
 
-    /** The thread exists only while a job runs. A job fails at its next step once the engine is closed. */
+    /**
+     * Creates the job runner, whose thread exits when idle. Once the engine is closed, a job fails at its next step.
+     */
     private static Jobs jobs(DatabaseClock clock) {
         ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("ternmq-jobs"));
         threads.setKeepAliveTime(JOB_THREAD_IDLE_S, TimeUnit.SECONDS);

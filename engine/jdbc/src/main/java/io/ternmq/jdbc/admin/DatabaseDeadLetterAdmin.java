@@ -180,7 +180,8 @@ final class DatabaseDeadLetterAdmin extends Redrives {
     public Summary purge(String group) {
         TopicState topic = topic(group);
         Summary before = summary(topic.parts().get(0));
-        if (TopicRetention.of(topic.attributes()).isDeclared()) { // which must hold for the next dead letters too
+        if (TopicRetention.of(topic.attributes()).isDeclared()) {
+            // keep the topic, so that its retention setting also applies to future dead letters
             context.purge(context.load(topic.name()));
             return before;
         }

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The topics, groups and schedules of a queue in a database. Alerts belong to a server that runs over it. */
+/**
+ * Exports and imports the topics, groups and schedules of a queue in a database. Alerts are not included, because they
+ * are managed by a server.
+ */
 record DatabaseDefinitionAdmin(AdminContext context, ServerAdmin admin) implements DefinitionAdmin {
     private static final int PARTITIONS = 8;
 
@@ -74,7 +77,7 @@ record DatabaseDefinitionAdmin(AdminContext context, ServerAdmin admin) implemen
         return new Imported(topics.size(), groups.size(), document.schedules().size(), 0, 0, skipped);
     }
 
-    /** Any field of a parsed document may be missing. */
+    /** Rejects a missing name; any field of an imported document may be null. */
     private static String named(String list, @Nullable String name) {
         if (name == null) {
             throw AdminException.invalid("name: missing (expected: a name for each of the " + list + ")");

@@ -89,7 +89,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                         Reading.GroupLag::merge));
     }
 
-    /** @param topic null if it has no retention of its own */
+    /** @param topic null if the topic uses the default retention */
     private int retentionPercent(TopicLag lag, @Nullable TopicState topic, long topicBytes) {
         long behind = lag.partitions().stream()
                 .mapToLong(partition -> partition.range().end() - partition.oldest())
@@ -134,7 +134,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 sizes.stream().mapToLong(Table::indexBytes).sum());
     }
 
-    /** Totals count since each topic was created. */
+    /** The totals are counted from the creation of each topic. */
     @Override
     public Stats stats() {
         List<TopicLag> lags = context.progress().all();

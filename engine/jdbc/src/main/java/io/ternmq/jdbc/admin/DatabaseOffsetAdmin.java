@@ -105,7 +105,10 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .ofGroups(List.of(context.catalog().group(group).name()));
     }
 
-    /** Checkpoints have no delivery times, so the partitions whose oldest message has waited longest come first. */
+    /**
+     * Lists first the partitions whose oldest message has waited longest. The messages cannot be sorted by delivery
+     * time, because checkpoints do not store it.
+     */
     @Override
     public List<Given> inFlight(String group, int countMax) {
         Rejections.checkCount(countMax);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The delayed messages of a queue in a database. A message's recall handles stay valid when it is moved. */
 final class DatabaseTimerAdmin implements TimerAdmin {
-    /** Counts that took longer than this are reused, so that counting takes at most a twentieth of the time. */
+    /** If counting takes at least this long, the result is cached, so that at most 5% of the time is spent counting. */
     private static final long SLOW_MS = 1_000;
 
     private static final long COST_FACTOR = 20;

@@ -173,7 +173,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
         store(name, partitions, attributes);
-        // Surplus partitions stay readable, but the result has the number that now accepts sends.
+        // Report only the partitions that now accept sends, although removed partitions stay readable.
         return views(List.of(context.catalog().topic(name)), topic -> partitions)
                 .get(0);
     }

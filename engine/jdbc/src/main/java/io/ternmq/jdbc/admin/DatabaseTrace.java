@@ -105,7 +105,8 @@ final class DatabaseTrace {
             return new GroupTrace(
                     group, failures.isEmpty() ? Standing.WAITING : Standing.RETRYING, attempts, failures, null, null);
         }
-        // A consumer that reads by offset sends a failed message back, and it waits outside the log until it is due.
+        // Look for a pending retry: a message that an offset-based consumer sent back stays in tern_waiting until it is
+        // due.
         return context.catalog().find(JdbcNames.RETRY_PREFIX + group).stream()
                 .flatMap(retries -> new WaitingRows(context)
                         .delayed(retries.name(), message.row().id(), 1).rows().stream())

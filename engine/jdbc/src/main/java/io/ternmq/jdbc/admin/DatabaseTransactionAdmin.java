@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /** The prepared messages of a queue in a database. Sends that join a database transaction are not among them. */
 final class DatabaseTransactionAdmin implements TransactionAdmin {
     /**
-     * A message's next check is either due within this time or never. This bound lets the index scan skip most delayed
-     * messages.
+     * An upper bound on the time until a message's next transaction check, unless its checks have ended. The bound lets
+     * the index scan skip most delayed messages.
      */
     private static final long CHECK_MS_MAX = 60_000;
 

@@ -68,7 +68,7 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
         }
     }
 
-    /** Each result is sorted by group and topic. */
+    /** Returns the lag of all groups, sorted by group and topic. */
     List<TopicLag> all() {
         return read("1 = 1", List.of());
     }

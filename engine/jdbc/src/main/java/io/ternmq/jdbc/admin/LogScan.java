@@ -92,7 +92,7 @@ final class LogScan {
         }
     }
 
-    /** @param ranges scanned together; the query's topic and partition are ignored */
+    /** @param ranges the partitions to scan; the topic and partition in the query are ignored */
     LogScan(LogRows rows, List<LogRange> ranges, MessageQuery query, String cursor) {
         this.rows = rows;
         this.query = query;

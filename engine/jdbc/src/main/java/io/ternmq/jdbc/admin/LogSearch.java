@@ -125,8 +125,8 @@ record LogSearch(LogRows rows) {
     }
 
     /**
-     * Returns the message with an offset id, or else the newest one with a producer's id. In an application's topic, a
-     * copy that was retried for one group counts only if the original is gone.
+     * Finds a message by its offset id, or else the newest message with this producer-assigned id. In an application's
+     * topic, the original is preferred to a copy that was retried for one group.
      */
     LogEntry get(TopicState topic, String id) {
         Optional<LogEntry> located = atOffsetId(List.of(topic), id);

@@ -57,8 +57,7 @@ final class Resender {
     }
 
     /**
-     * Sends a dead letter under its id, and marks it as resolved in the same transaction.
-     *
+     * Resends a dead letter with the same message id, and marks it as resolved in the same transaction.
      *
      * @return false if it was skipped because it is marked already
      */
@@ -107,7 +106,7 @@ final class Resender {
         });
         Map<String, String> properties =
                 ResentProperties.edited(ResentProperties.kept(stored.row().all()), edit.properties());
-        properties.remove(PropertyNames.UNIQUE_KEY); // the row of the copy gets its own
+        properties.remove(PropertyNames.UNIQUE_KEY); // the copy's message id is set when its row is created
         return properties;
     }
 

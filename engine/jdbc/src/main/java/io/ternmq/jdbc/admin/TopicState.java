@@ -40,7 +40,7 @@ record TopicState(String name, int writable, Map<String, String> attributes, Lis
         return parts.stream().mapToLong(LogRange::end).sum();
     }
 
-    /** @param only null for all */
+    /** @param only the number of the partition to return; null for all partitions */
     List<LogRange> select(@Nullable Integer only) {
         if (only != null && (only < 0 || only >= parts.size())) {
             throw AdminException.invalid("partition: " + only + " (expected: 0.." + (parts.size() - 1) + ")");

@@ -15,7 +15,7 @@ final class TrafficRates {
     static final Duration MINUTE = Duration.ofMinutes(1);
     static final Duration HOUR = Duration.ofHours(1);
 
-    /** A window's start offset is looked up again once the cached value is older than the window divided by this. */
+    /** A window's start offset is cached for the window's duration divided by this value. */
     private static final int REUSE_DIVISOR = 20;
 
     private static final long SAMPLE_EVERY_MS = 30_000;
@@ -70,7 +70,7 @@ final class TrafficRates {
         delivered.keySet().removeIf(key -> key.get(0).equals(group));
     }
 
-    /** Returns the messages delivered per second since an earlier call, normally 30 to 60 s ago; at first 0. */
+    /** Returns the deliveries per second since an earlier call, normally 30 to 60 s ago. The first call returns 0. */
     synchronized double givenPerSecond(List<GroupProgress.TopicLag> lags) {
         long nowMs = clock.nowMs();
         if (nowMs - prunedMs > SECOND_MS) {
@@ -81,7 +81,7 @@ final class TrafficRates {
                 .flatMap(GroupProgress.TopicLag::claims)
                 .mapToDouble(claim -> {
                     Sample now = new Sample(nowMs, claim.progress().next());
-                    // committing by offset also changes the epoch
+                    // ignore the epoch of a partition without an owner, because every offset commit changes it
                     long epoch = claim.owner() == null ? -1 : claim.epoch();
                     Sample older = delivered.merge(
                                     List.of(claim.group(), claim.part(), epoch),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record WaitingRows(AdminContext context) {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
-    /** A search for a topic or an id examines this many windows of delayed messages, which are due soonest. */
+    /** The maximum number of windows (pages of delayed messages, soonest first) that one search examines. */
     private static final int WINDOWS_MAX = 20;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
@@ -30,8 +30,8 @@ record WaitingRows(AdminContext context) {
             " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
 
     /**
-     * A send in the application's transaction is due at its insert time, which may be later than this process's
-     * estimate of the database time.
+     * Selects the delayed messages. It compares with the database's clock, because by this process's estimate of that
+     * clock, a send in the application's transaction could appear to be delayed.
      */
     private static final String DELAYED = "w.half IS NULL AND w.due > (SELECT $now)";
 

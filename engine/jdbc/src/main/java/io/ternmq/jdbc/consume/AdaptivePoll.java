@@ -30,7 +30,7 @@ final class AdaptivePoll {
     enum Outcome {
         PROGRESS,
         WAITING,
-        /** No further run is needed before {@link #wake}. */
+        /** The work is done; it does not run again until {@link #wake} is called. */
         FINISHED
     }
 

@@ -84,7 +84,10 @@ record ClaimRows(Dialect dialect) {
         dialect.update(connection, update, done, done, group, part);
     }
 
-    /** Reads the columns {@code done} and {@code open}, as third and fourth, of each partition that a group has consumed. */
+    /**
+     * Reads a group's progress in each partition that it has consumed. The reader finds {@code done} in the third
+     * column and {@code open} in the fourth.
+     */
     <T> Map<Partition, T> progress(Connection connection, int group, Statements.RowReader<T> reader)
             throws SQLException {
         String select = "SELECT t.name, p.no, c.done, c.open FROM $progress c JOIN tern_part p ON p.id = c.part"

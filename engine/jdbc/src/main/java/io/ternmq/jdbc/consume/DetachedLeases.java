@@ -20,7 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class DetachedLeases {
 
-    /** Outcomes below the committed offset are deleted after this many more were written, on average. */
+    /** The average number of outcomes written between purges. A purge deletes those below the committed offset. */
     private static final int PURGE_EVERY = 256;
 
     /** How long a message stays invisible while it is copied to the dead-letter topic. */
@@ -139,7 +139,10 @@ public final class DetachedLeases {
         });
     }
 
-    /** Applies what other processes have settled in this process's partitions. Costs nothing without open leases. */
+    /**
+     * Applies the outcomes that other processes have stored for this process's partitions. Runs no SQL if no detached
+     * lease is open.
+     */
     public CompletableFuture<Held> sync(String group, String topic) {
         GroupTopic local = assignor.consumed(group, topic);
         if (local == null) {
@@ -155,7 +158,7 @@ public final class DetachedLeases {
         if (open.isEmpty()) {
             return CompletableFuture.completedFuture(new Held(bytes[0], false));
         }
-        // The same thread as in settle(), so that an older outcome cannot overwrite a newer one.
+        // Use the same thread as settle(), so that an older outcome cannot overwrite a newer one.
         return engine.reading().submit("reading the settled messages of '" + topic + "'", connection -> {
             for (Map.Entry<Integer, List<Long>> part : open.entrySet()) {
                 apply(local, part.getKey(), rows.find(connection, local.group().id(), part.getKey(), part.getValue()));

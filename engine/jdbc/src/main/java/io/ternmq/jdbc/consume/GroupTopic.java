@@ -335,7 +335,7 @@ final class GroupTopic {
         serve(null);
     }
 
-    /** @param overdue a receive that cannot wait until the higher priorities have been read */
+    /** @param overdue a receive to serve now, without waiting for higher-priority messages to load; may be null */
     private void serve(@Nullable PendingReceive overdue) {
         boolean hasMore = true;
         while (hasMore) {

@@ -22,7 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Leases the messages that are offered to a lane, for one local member. Each operation is a statement. Thread-safe. */
+/** Leases the messages that are offered to a lane, for one local member. Each operation runs SQL. Thread-safe. */
 final class LaneLeases implements MemberLeases {
 
     private final GroupTopic topic;
@@ -40,7 +40,7 @@ final class LaneLeases implements MemberLeases {
      */
     record LaneLease(LaneLeases from, Offer offer, long lease) {}
 
-    /** @param looked completes after the first read of the offers, so that even a receive without a wait sees them */
+    /** @param looked completes once the offers have been queried; even a receive with a zero timeout waits for that */
     private record Pending(
             GroupMember.LeaseRequest request,
             Predicate<MessageRow> wanted,
@@ -110,7 +110,7 @@ final class LaneLeases implements MemberLeases {
     private boolean serve(Connection connection, JdbcTopic known, Pending receive) throws SQLException {
         int group = topic.group().id();
         Duration invisible = receive.request().invisible();
-        // an ordered receive is for one ordering group, and only the first message of each is offered
+        // an ordered receive takes one ordering group, and only one message per ordering group is offered at a time
         int countMax = receive.ordered() ? 1 : receive.request().countMax();
         List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);
         if (visible.isEmpty()) {
@@ -122,7 +122,7 @@ final class LaneLeases implements MemberLeases {
         for (Offer offer : context.offers().lease(connection, group, visible, lease, invisible.toMillis())) {
             JdbcPartition part = partOf(known, offer);
             MessageRow row = context.log().one(connection, part, offer.pos());
-            if (row == null) { // the owner may know of a newer log table
+            if (row == null) { // the partition may have rolled over to a log table that this process does not know yet
                 context.topics().refresh(connection, known.name());
                 row = context.log()
                         .one(
@@ -140,7 +140,8 @@ final class LaneLeases implements MemberLeases {
                 context.offers().settle(connection, group, changed(offer, 0, LateAcks.ACKED), lease, 0);
             }
         }
-        if (!messages.isEmpty() && !receive.result().complete(messages)) { // it has timed out or was cancelled
+        // release the messages if the receive has timed out or was cancelled
+        if (!messages.isEmpty() && !receive.result().complete(messages)) {
             messages.forEach(each -> {
                 CompletableFuture<Void> unused = release(each);
             });

@@ -41,13 +41,13 @@ final class LaneRouter {
         return leases;
     }
 
-    /** Called with what the latest heartbeat has read. */
+    /** Called after each heartbeat, which finds out whether any lane is open. */
     void onHeartbeat(boolean isAnyLaneOpen) {
         hasOpenLanes = isAnyLaneOpen;
         onChange(false);
     }
 
-    /** Called when a window has changed or can advance. */
+    /** Called when a partition's in-flight window has changed or can take more messages. */
     void onChange(boolean hasLaneMessages) {
         if (hasLaneMessages || hasOpenLanes) {
             poll.wake();

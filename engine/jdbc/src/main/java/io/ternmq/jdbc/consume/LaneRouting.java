@@ -22,7 +22,10 @@ final class LaneRouting {
      */
     static final int ROUTED_MAX = PartitionCursor.UNACKED_MAX / 2;
 
-    /** Beyond this, the bodies of a partition's messages that wait for the base are evicted. */
+    /**
+     * The maximum bytes per partition that are cached for messages waiting for a consumer without a lane. Further
+     * messages are evicted from memory.
+     */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
     final List<Offer> added = new ArrayList<>();
@@ -43,7 +46,8 @@ final class LaneRouting {
     }
 
     /**
-     * @param window the cursor's window, taken before the open lanes were read, so that no newly opened lane is missed
+     * @param window the cursor's unacknowledged messages; must be obtained before the open lanes are read, so that no
+     *     newly opened lane is missed
      */
     void route(PartitionCursor cursor, List<UnackedMessage> window) {
         Map<Long, Offer> offers = stored.getOrDefault(cursor.part(), new HashMap<>());

@@ -32,7 +32,7 @@ record LateAcks(Dialect dialect) {
         dialect.insertIfAbsent(connection, insert, group, part, pos, ack.untilMs(), ack.attempt());
     }
 
-    /** Returns the outcomes from the first to the last of the sorted offsets. */
+    /** Returns the stored outcomes in the range that the given offsets span. The offsets must be sorted. */
     Map<Long, LateAck> find(Connection connection, int group, int part, List<Long> offsets) throws SQLException {
         String select =
                 "SELECT pos, until, attempt FROM tern_answered WHERE grp = ? AND part = ? AND pos >= ? AND pos <= ?";

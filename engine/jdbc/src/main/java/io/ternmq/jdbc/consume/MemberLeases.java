@@ -19,7 +19,7 @@ interface MemberLeases {
 
     CompletableFuture<Void> ack(LeasedMessage lease);
 
-    /** Returns a message without counting the attempt. */
+    /** Releases a message for redelivery without counting the attempt. */
     CompletableFuture<Void> release(LeasedMessage lease);
 
     CompletableFuture<Void> retry(LeasedMessage lease, Duration delay);

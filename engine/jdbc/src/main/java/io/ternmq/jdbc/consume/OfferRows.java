@@ -89,7 +89,7 @@ record OfferRows(Dialect dialect) {
 
     List<Offer> visible(Connection connection, int group, JdbcTopic topic, String lane, int countMax)
             throws SQLException {
-        // higher partitions were created later, and so have higher ids
+        // "part DESC" puts the highest priority first, because partition ids increase with the partition number
         String select = SELECT
                 + in(topic.parts().stream().map(JdbcPartition::id).toList())
                 + " AND lane = ? AND until <= (SELECT $now) ORDER BY " + (topic.isPrioritized() ? "part DESC" : "until")
@@ -118,9 +118,9 @@ record OfferRows(Dialect dialect) {
     }
 
     /**
-     * Stores the attempt and the time of a leased offer. Returns false if the lease is no longer current.
+     * Stores a leased offer's delivery count and invisible-until time. Returns false if the lease is no longer current.
      *
-     * @param nextLease the same lease to keep it, or 0 to end it
+     * @param nextLease the value of {@code lease} to keep the lease, or 0 to end it
      */
     boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease) throws SQLException {
         String update =

@@ -25,7 +25,10 @@ final class OwnedPartition implements LogPoller.Subscriber {
     final PartitionCursor cursor;
     boolean isRevoked;
 
-    /** The receive count at the start of the running fetch, and at the start of the last completed fetch. */
+    /**
+     * How many receives had begun when the running fetch started. {@link #fetchedAfter} is the same count for the last
+     * completed fetch.
+     */
     long fetchingAfter;
 
     long fetchedAfter;
@@ -73,12 +76,12 @@ final class OwnedPartition implements LogPoller.Subscriber {
         return isRevoked || isEnough || !isAllowed ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
-    /** Returns whether messages that were stored before a receive began may not have been fetched yet. */
+    /** Returns whether the log may hold unfetched messages that were stored before the given receive began. */
     boolean isBehind(long receive) {
         return fetchedAfter < receive && fetchOffset() >= 0;
     }
 
-    /** Returns whether it has messages that can be delivered after a checkpoint or a lookup. */
+    /** Returns whether some messages are waiting for a checkpoint or a database lookup before they can be delivered. */
     boolean isLoading(long nowMs) {
         return !isRevoked
                 && (cursor.isAtLimit() || !cursor.missing(nowMs, 1, false).isEmpty());

@@ -28,9 +28,7 @@ final class PartitionCursor {
     /** The maximum number of unacknowledged messages. At this count, the partition delivers no new messages. */
     static final int UNACKED_MAX = 4_096;
 
-    /**
-     * Unless the partition is busy, a checkpoint sets the delivery limit at most this many prefetched messages ahead.
-     */
+    /** The maximum number of messages that one checkpoint allows to be delivered, unless the partition is busy. */
     private static final int FETCHED_MAX = 256;
 
     /**
@@ -205,7 +203,7 @@ final class PartitionCursor {
      *     group
      */
     List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
-        // the checkpoint that allows the prefetched messages to be delivered must record this lease duration
+        // remember the longest lease: the checkpoint that allows the prefetched messages to be delivered must record it
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
@@ -284,7 +282,7 @@ final class PartitionCursor {
                 return deliveries;
             }
             String key = each.orderingGroup;
-            if (key == null) { // this message was never loaded, so it might block any group
+            if (key == null) { // the message is not loaded yet, so it could belong to any ordering group
                 return deliveries;
             }
             if (!isFree(each, nowMs)) {
@@ -325,7 +323,8 @@ final class PartitionCursor {
         prefetchedBytes -= row.heapBytes();
         next = row.pos() + 1;
         isChanged = true;
-        if (row.lane().isEmpty() && !wanted.test(row)) { // a lane has its own filter
+        // a message with a lane is filtered later, because the lane has its own filter
+        if (row.lane().isEmpty() && !wanted.test(row)) {
             return null;
         }
         UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);

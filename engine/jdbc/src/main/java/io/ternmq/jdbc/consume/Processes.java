@@ -87,7 +87,10 @@ final class Processes {
                     group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2);
         }
 
-        /** Older releases treat {@code group@lane} as a separate group. */
+        /**
+         * Encodes this registration. A lane is written as {@code group@lane}, which older releases treat as a separate
+         * group.
+         */
         private String text() {
             return group
                     + (lane.isEmpty() ? "" : '@' + URLEncoder.encode(lane, StandardCharsets.UTF_8))
@@ -110,10 +113,10 @@ final class Processes {
         }
 
         /**
-         * A filtered-out message counts as consumed for the whole group, so the members of the base, or of one lane,
-         * would lose each other's messages if their filters differed.
+         * Rejects two members of the same lane (or both without a lane) whose filters differ. They would lose each
+         * other's messages, because a filtered-out message counts as consumed for the whole group.
          *
-         * @throws InvalidRequestException if they do
+         * @throws InvalidRequestException if the filters differ
          */
         void requireSameFilters(Registration other) {
             topics.forEach((topic, filter) -> {
@@ -187,7 +190,7 @@ final class Processes {
 
     /** Reads the lanes that have a live consumer of a topic, each with whether it is consumed in order. */
     Map<String, Boolean> openLanes(Connection connection, String group, String topic) throws SQLException {
-        // does not sample the clock, because that would count as a heartbeat
+        // ignore the database time, because recording a clock sample would count as a heartbeat
         return lanes(read(connection, nowMs -> {}), group, topic);
     }
 
@@ -203,7 +206,7 @@ final class Processes {
                 .collect(Collectors.toMap(Registration::lane, Registration::ordered, Boolean::logicalOr));
     }
 
-    /** Describes each topic of which a group has more consuming processes than partitions. */
+    /** Describes each case in which a group has more consuming processes than the topic has partitions. */
     List<String> surplus(Connection connection) throws SQLException {
         Map<String, Map<String, Set<String>>> consuming = new TreeMap<>();
         for (Row row : read(connection, nowMs -> {})) {

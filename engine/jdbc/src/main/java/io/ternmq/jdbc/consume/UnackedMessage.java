@@ -43,17 +43,17 @@ final class UnackedMessage {
 
     Route route = Route.BASE;
 
-    /** Whether it has entered the window without passing the base's filter. */
+    /** Whether the filter of the members without a lane has not been applied to this message yet. */
     boolean isUnfiltered;
 
     /** Which consumers may receive a message. A message without a lane always goes to the base. */
     enum Route {
         BASE,
-        /** Not known yet, because its lane may just have opened. */
+        /** Not decided yet, because the message's lane may have just opened. */
         UNDECIDED,
-        /** For its lane, once the earlier messages of its ordering group are done. */
+        /** Goes to its lane, but must wait for the earlier messages of its ordering group. */
         WAITING,
-        /** For its lane, and offered through a row in {@code tern_offer}. */
+        /** Has been offered to its lane through a row in {@code tern_offer}. */
         OFFERED
     }
 

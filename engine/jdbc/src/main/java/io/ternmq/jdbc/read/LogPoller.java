@@ -199,8 +199,8 @@ public final class LogPoller {
     }
 
     /**
-     * Checks the read-ahead limit before each statement. The subscribers are served round-robin. Polling continues even
-     * while none may read, because any group may free memory.
+     * Polls the subscribers round-robin, checking the read-ahead limit before each statement. Polling continues even
+     * while the limit blocks all subscribers, because a group may free memory at any time.
      */
     private void pollWithinLimit() {
         List<Subscriber> all = new ArrayList<>(subscribers);

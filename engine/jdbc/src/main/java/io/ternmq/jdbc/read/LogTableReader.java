@@ -41,7 +41,7 @@ public final class LogTableReader {
     /**
      * Fetches several ranges with one statement. Each range is read from a single log table.
      *
-     * @param bytesMax the result ends with the row that exceeds this much heap, and has no entry for later ranges
+     * @param bytesMax the heap limit; the row that exceeds it is the last one returned, and later ranges get no entry
      */
     FetchResult fetch(Connection connection, List<FetchRange> ranges, long bytesMax) throws SQLException {
         StringBuilder text = new StringBuilder(

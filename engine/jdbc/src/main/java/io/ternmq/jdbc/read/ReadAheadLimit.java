@@ -5,16 +5,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the heap that the fetched messages of all groups take. An application chooses what it consumes and has no
- * limit; a server, whose clients choose, has one. It is exceeded by at most one statement's result. Thread-safe.
+ * Limits the heap used by the fetched messages of all groups. Only a server sets a limit, because it cannot control
+ * what its clients consume. The limit is exceeded by at most one statement's result. Thread-safe.
  */
 public final class ReadAheadLimit {
     static final ReadAheadLimit NONE = new ReadAheadLimit(Long.MAX_VALUE);
 
-    /** The rows of one statement. With the largest properties and inline bodies, they are about 6 MiB of text. */
+    /** The maximum rows per statement. With the largest properties and inline bodies, that is about 6 MiB of text. */
     static final int STATEMENT_ROWS_MAX = 128;
 
-    /** A statement's result ends with the message that exceeds this. */
+    /** The byte limit of one statement's result. The message that exceeds the limit is the last one returned. */
     static final long STATEMENT_BYTES_MAX = 2 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadAheadLimit.class);

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * on the thread that holds the connection.
  */
 final class PartitionLimits {
-    /** The namespace of the entries that store, by partition id, an offset range and the size of its messages. */
+    /** The namespace of the stored {@link Tally} entries, which are keyed by partition id. */
     static final String SIZES = "retention-size";
 
     private static final int ROWS = 5_000;
@@ -24,7 +24,7 @@ final class PartitionLimits {
     private final Dialect dialect;
     private final EntryRows entries;
 
-    /** The messages from {@code first} to {@code end}, exclusive, have this size. */
+    /** The total size of the messages from offset {@code first} (inclusive) to {@code end} (exclusive). */
     record Tally(long first, long end, long bytes) {}
 
     private record Value(long offset, long value) {}
@@ -53,8 +53,9 @@ final class PartitionLimits {
     }
 
     /**
-     * Adds the new messages to the tally. Then drops the messages before an offset, and the oldest ones while the rest
-     * still has the given size. If time runs out, the tally is incomplete, so fewer messages are deleted.
+     * Returns the tally of the messages to keep. It adds the new messages and drops those before {@code from}. It then
+     * drops the oldest messages as long as at least {@code bytesMax} remain. If time runs out, the tally is incomplete,
+     * so fewer messages are deleted.
      */
     Tally within(Connection connection, JdbcPartition part, long end, long from, long bytesMax, BooleanSupplier hasTime)
             throws SQLException {
@@ -96,7 +97,7 @@ final class PartitionLimits {
         entries.update(connection, SIZES, Integer.toString(part.id()), old -> Optional.of(text));
     }
 
-    /** Reads from one log table only. */
+    /** Reads a column for a range of offsets, but only from the log table that holds {@code from}. */
     private List<Value> read(Connection connection, JdbcPartition part, String column, long from, long to, int countMax)
             throws SQLException {
         String select = "SELECT pos, " + column + from(part, from) + " ORDER BY pos LIMIT " + countMax;

@@ -26,12 +26,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Applies the topics' own retention, and purges. Any number of processes may do so at once, but only the holder of the
- * retention lease may pin. Immutable; runs on the thread that holds the connection.
+ * Applies per-topic retention and purges topics. Any number of processes may do this concurrently, but only the holder
+ * of the retention lease may pin partitions (see {@link PartitionSpans}). Immutable; runs on the thread that holds the
+ * connection.
  */
 public final class TopicExpiry {
     /**
-     * The name of the retention lease in this version. Once it exists, the lease that older versions use stays taken.
+     * The name of the retention lease. Older versions use another lease, which is held permanently once this one
+     * exists, so that they cannot apply retention.
      */
     public static final String LEASE = "retain";
 

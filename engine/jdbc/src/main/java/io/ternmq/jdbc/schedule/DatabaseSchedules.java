@@ -63,7 +63,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     /** The entries as last read or written; schedule thread only. */
     private final Map<String, Entry> known = new HashMap<>();
 
-    /** The stamp of the entries at the last poll; session thread only. */
+    /** A number that changes whenever a schedule entry changes, as read by the last poll; session thread only. */
     private long stamp;
 
     private volatile boolean isLeader;
@@ -180,7 +180,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         return current;
     }
 
-    /** The progress ends with the first character of the separator. */
+    /** Encodes a schedule. Only the separator's second character is added, because the progress ends with the first. */
     private static Entry entry(String name, Stored schedule) {
         return new Entry(name, schedule.progress() + SEPARATOR.charAt(1) + schedule.definition(), Entry.newVersion());
     }

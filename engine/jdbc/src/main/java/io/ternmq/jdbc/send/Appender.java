@@ -49,7 +49,7 @@ public final class Appender {
      */
     private static final int RESENDS_MAX = 2;
 
-    /** An upper bound on the clock drift between machines within a minute. */
+    /** A safety margin for the clock drift between machines during one minute. */
     private static final long SLACK_MS = 5_000;
 
     /** How long to keep checking the outcome of a batch whose response was lost. */

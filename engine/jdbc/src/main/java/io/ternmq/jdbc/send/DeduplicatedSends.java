@@ -127,7 +127,7 @@ public final class DeduplicatedSends {
         return e;
     }
 
-    /** Stores the sends whose partitions write to the same log table as the first one's, which is normally all. */
+    /** Stores the sends that go to the same log table as the first send. Normally that is all of them. */
     private void storeInOneLog(Connection connection, List<Append> batch) throws SQLException {
         Map<SentId, FirstSend> known = rows.find(
                 connection, batch.stream().flatMap(each -> each.ids().stream()).toList());
@@ -186,7 +186,7 @@ public final class DeduplicatedSends {
         SendReceipt receipt;
         try {
             receipt = send.get();
-        } catch (RuntimeException e) { // the application may still commit the transaction
+        } catch (RuntimeException e) { // remove the id, because the application may still commit the transaction
             forget(connection, id, e);
             throw e;
         }
@@ -200,7 +200,7 @@ public final class DeduplicatedSends {
     private void forget(Connection connection, SentId id, RuntimeException failure) {
         try {
             rows.forget(connection, id);
-        } catch (SQLException e) { // PostgreSQL has aborted the transaction
+        } catch (SQLException e) { // fails if PostgreSQL has already aborted the transaction
             failure.addSuppressed(e);
         }
     }

@@ -69,7 +69,10 @@ public final class SentRows {
         return found;
     }
 
-    /** The join touches no other rows, and NOWAIT reveals the ids that an open transaction has inserted. */
+    /**
+     * Locks the rows of the ids, using a join that touches no other rows. Because of NOWAIT, the query fails if an open
+     * transaction has inserted one of the ids.
+     */
     private List<Row> lockOnMySql(Connection connection, Collection<SentId> ids) throws SQLException {
         String keys = ids.stream()
                 .map(id -> "SELECT " + id.high() + " AS high, " + id.low() + " AS low")
@@ -119,7 +122,7 @@ public final class SentRows {
         return Optional.empty();
     }
 
-    /** Completes the row that {@link #add} has inserted with the receipt of a delayed message. */
+    /** Stores a delayed message's receipt in the row that {@link #add} has inserted. */
     void setReceipt(Connection connection, SentId id, long offset, String handle) throws SQLException {
         String update = "UPDATE tern_sent SET pos = ?, handle = ?" + KEY;
         dialect.update(connection, update, offset, handle, id.high(), id.low());

@@ -13,7 +13,7 @@ public final class DedicatedConnection implements SessionConnections {
 
     private static final long LIFETIME_NANOS = Duration.ofMinutes(30).toNanos();
 
-    /** After a failed attempt, work fails for this long with the same error, instead of each making its own attempt. */
+    /** The pause after a failed connection attempt. During the pause, all work fails with that attempt's error. */
     private static final long RECONNECT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
     private final BorrowedConnection.Source source;

@@ -34,7 +34,7 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
         this.version = version;
     }
 
-    /** @param version 2 or higher has stored procedures */
+    /** @param version the schema version; stored procedures exist from version 2 on */
     public static Dialect of(String prefix, int version) {
         return version > 1 ? new MySqlProcedures(prefix, version) : new MySqlStatementStrings(prefix);
     }

@@ -18,7 +18,7 @@ final class PacketLimit {
 
     private volatile long limit = Long.MAX_VALUE;
 
-    /** Sets the limit, which a connection takes from the global variable when it is opened. */
+    /** Sets the limit. A connection keeps the value that the global variable had when the connection was opened. */
     void set(long bytes) {
         limit = bytes;
     }

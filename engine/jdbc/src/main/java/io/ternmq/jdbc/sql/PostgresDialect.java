@@ -20,7 +20,7 @@ public final class PostgresDialect implements Dialect {
     private final String prefix;
     private final int version;
 
-    /** @param version 1 has no checkpoint tables */
+    /** @param version the schema version; version 1 has no checkpoint tables */
     public PostgresDialect(String prefix, int version) {
         this.prefix = prefix;
         this.version = version;

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 public final class SqlTransaction {
     private SqlTransaction() {}
 
-    /** @param connection in auto-commit mode, to which it returns */
+    /** @param connection must be in auto-commit mode; that mode is restored afterwards */
     public static <T> T run(Connection connection, Session.Work<T> work) throws SQLException {
         connection.setAutoCommit(false);
         try {

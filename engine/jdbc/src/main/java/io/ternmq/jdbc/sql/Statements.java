@@ -20,10 +20,10 @@ public interface Statements {
     }
 
     /**
-     * Translates a portable statement. The methods that run a statement do so themselves.
+     * Translates portable SQL to this database's SQL. The other methods of this interface take untranslated SQL.
      *
-     * @param text uses {@link Dialect#PREFIX} in names, {@code $now} for the time in milliseconds, {@code $progress} for
-     *     tern_claim with the latest checkpoints and {@code $present} for tern_process with the latest heartbeats
+     * @param text uses {@link Dialect#PREFIX} in names, {@code $now} for the time in milliseconds, {@code $progress}
+     *     for tern_claim with the latest checkpoints and {@code $present} for tern_process with the latest heartbeats
      */
     String sql(String text);
 

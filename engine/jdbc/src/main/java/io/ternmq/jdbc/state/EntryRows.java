@@ -33,7 +33,7 @@ public final class EntryRows {
         this.dialect = dialect;
     }
 
-    /** Returns the dialect, provided that the schema has the table. */
+    /** Returns the dialect. Throws if the schema is too old to have {@code tern_entry}. */
     private Dialect forSpace(String space) {
         dialect.requireVersion3(space);
         return dialect;

@@ -44,7 +44,7 @@ public final class SharedState {
     /**
      * Changes a value atomically, and returns the new one. Empty stands for no entry.
      *
-     * @param change runs on the session's thread, again after a conflict or a lost connection; must not block
+     * @param change runs on the session's thread and must not block; is repeated after a conflict or a lost connection
      */
     public Optional<String> update(String space, String name, UnaryOperator<Optional<String>> change) {
         return call(space, connection -> rows.update(connection, space, name, change));

@@ -23,7 +23,7 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
         attributes = Map.copyOf(attributes);
     }
 
-    /** Returns the query for {@link #read}, up to its condition. */
+    /** Returns the query for {@link #read}. It ends with {@code WHERE}; the caller appends the condition. */
     public static String select(Dialect dialect) {
         return "SELECT g.id, g.name, g.attempts, "
                 + new StoredAttributes(dialect, StoredAttributes.GROUPS).column("g.id") + " FROM tern_grp g WHERE ";

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record JdbcPartition(int id, Partition partition, List<Span> spans) {
 
-    /** The columns that {@link #read} expects first, of {@code tern_topic t} and {@code tern_part p}. */
+    /** The first columns of a query for {@link #read}, which must join {@code tern_topic t} and {@code tern_part p}. */
     public static final String COLUMNS = "t.name, p.no, p.id, p.log, p.first, p.earlier";
 
     public JdbcPartition {

@@ -88,7 +88,8 @@ public final class TranslatedAdmin implements Admin {
                             .map(each -> AdminValues.partition(admin, name, each.broker(), each.partition()))
                             .toList(),
                     partitions.stream().mapToLong(PartitionView::messages).sum(),
-                    // Metrics poll the dead-letter topics, and counting a database's delayed messages scans them.
+                    // Do not count delayed messages for a dead-letter topic. Metrics poll these topics, and in a
+                    // database the count scans all delayed messages.
                     name.startsWith(deadLetterTopic(""))
                             ? 0
                             : admin.timers().counts().getOrDefault(name, 0L));

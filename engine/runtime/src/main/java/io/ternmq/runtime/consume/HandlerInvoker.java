@@ -41,7 +41,8 @@ final class HandlerInvoker {
             messages.add(new EngineReceivedMessage(stored.get(i), converters));
         }
         contextPropagation.begin(messages);
-        boolean[] isRunning = running.get(); // set() would cost more than a fast handler
+        // a mutable holder, because ThreadLocal.set() costs more than a fast handler
+        boolean[] isRunning = running.get();
         isRunning[0] = true;
         try {
             if (handler instanceof Responder responder) {

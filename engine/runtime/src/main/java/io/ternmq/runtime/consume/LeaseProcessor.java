@@ -83,7 +83,7 @@ final class LeaseProcessor {
             message.deadLetter(reason);
             return;
         }
-        if (!(failure instanceof RetryLaterException)) { // otherwise requested by the handler
+        if (!(failure instanceof RetryLaterException)) { // a retry that the handler requested is not logged
             LOG.warn(
                     "Handler of group '{}' failed for message {} (attempt {}), retrying in {}{}",
                     plan.group(),

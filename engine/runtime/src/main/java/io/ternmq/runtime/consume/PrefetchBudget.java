@@ -14,13 +14,19 @@ final class PrefetchBudget {
     /** The processing time that prefetched messages should cover. */
     static final Duration AHEAD = Duration.ofMillis(100);
 
-    /** How often the pace is checked while many messages are held, and the longest that they should wait. */
+    /**
+     * The interval between checks of the handlers' throughput while many messages are held. It is also the longest time
+     * that a held message should wait for a handler.
+     */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** The fixed part of the limit exceeds the handlers' capacity by at most this many messages. */
     static final int SPARE_MAX = 512;
 
-    /** The cap on the throughput-based prefetch, unless receives are larger. */
+    /**
+     * The maximum number of messages added to the limit based on throughput. Consumers with large receives use a higher
+     * value.
+     */
     static final int ADAPTIVE_MAX = 2_048;
 
     /** Throughput-based prefetch is suspended while this many body bytes are held. */
@@ -65,13 +71,13 @@ final class PrefetchBudget {
         return count.addAndGet(-messages);
     }
 
-    /** Removes messages that were released, which say nothing about the handlers' pace. */
+    /** Removes released messages without counting them towards the handlers' throughput. */
     synchronized void removeUnhandled(int messages) {
         receivedCount -= messages;
         count.addAndGet(-messages);
     }
 
-    /** Returns whether more messages are held than handlers of any pace may hold. */
+    /** Returns whether more messages are held than the fixed part of the limit, which does not depend on throughput. */
     boolean isAboveMinimum() {
         return count.get() > countMin;
     }

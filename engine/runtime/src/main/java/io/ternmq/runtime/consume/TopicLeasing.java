@@ -125,7 +125,9 @@ final class TopicLeasing implements TopicConsumption {
             expectsMessages = drainsBacklog && !receives.isEmpty();
             endIfStopping();
         }
-        if (expectsMessages) { // once the connection is closed, they would stay invisible until their leases expire
+        if (expectsMessages) {
+            // Wait briefly for the messages in transit, so that they can be released. Otherwise they would stay
+            // invisible until their leases expire.
             engine.schedule(STOP_WAIT, () -> cancelReceive(true));
         } else {
             cancelReceive(true);
@@ -149,12 +151,12 @@ final class TopicLeasing implements TopicConsumption {
         }
     }
 
-    /** Returns the most messages that may be held when another receive starts; negative if none may start. */
+    /** Returns the number of held messages at or below which another receive may start; negative if none may start. */
     private int dueAtCount() {
         if (receives.isEmpty()) {
             return budget.limit() / 2;
         }
-        // Two responses may arrive out of order, which a single handler would notice.
+        // A second concurrent receive requires several handlers, because its response may overtake the first one.
         return receives.size() == 1 && drainsBacklog && plan.concurrency() > 1 ? budget.limit() - 2 * receiveMax : -1;
     }
 
@@ -163,7 +165,7 @@ final class TopicLeasing implements TopicConsumption {
             return;
         }
         int count = Math.min(budget.available(engine.nanoTime()), receiveMax);
-        if (count == 0 || budget.count() > dueAtCount()) { // the limit has just fallen
+        if (count == 0 || budget.count() > dueAtCount()) { // available() may have just lowered the limit
             receiveAtCount = Math.max(0, dueAtCount());
             return;
         }
@@ -220,7 +222,7 @@ final class TopicLeasing implements TopicConsumption {
         }
     }
 
-    /** Releases about so many of the messages that wait for a handler. */
+    /** Releases about {@code count} of the newest messages that are waiting for a handler. */
     private void releaseNewest(int count) {
         List<List<HeldMessage>> queued = workers.drain();
         int kept = queued.size();
@@ -229,7 +231,7 @@ final class TopicLeasing implements TopicConsumption {
         }
         workers.add(List.copyOf(queued.subList(0, kept)));
         release(queued.subList(kept, queued.size()));
-        if (stopping) { // stop() may have missed the kept messages
+        if (stopping) { // a concurrent stop() may have missed the messages that were just requeued
             release(workers.drain());
         }
     }

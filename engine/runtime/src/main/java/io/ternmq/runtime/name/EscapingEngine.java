@@ -52,7 +52,10 @@ public final class EscapingEngine implements Engine {
     private static final int PLAIN_TOPIC_SLOTS = 64;
 
     private final Engine engine;
-    /** Saves scanning a name at each send. Races are harmless, since strings are immutable. */
+    /**
+     * Caches the topic names that need no conversion, to avoid scanning the name on each send. Races are harmless,
+     * since strings are immutable.
+     */
     private final @Nullable String[] plainTopics = new String[PLAIN_TOPIC_SLOTS];
 
     /**
@@ -85,7 +88,7 @@ public final class EscapingEngine implements Engine {
                 : map(result, value -> convert.apply(new Spelling(Map.of(storedTopic, topic)), value));
     }
 
-    /** Returns whether a topic is stored and shown as it is written. */
+    /** Returns whether a topic's name needs neither escaping nor unescaping. */
     private boolean isPlain(String topic) {
         int slot = topic.hashCode() & (plainTopics.length - 1);
         if (topic.equals(plainTopics[slot])) {
@@ -222,7 +225,7 @@ public final class EscapingEngine implements Engine {
                 read,
                 response -> new ReadResponse(
                         response.messages().stream().map(spelling::shown).toList(), response.nextOffset()));
-        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // in case the caller has cancelled
+        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // propagates a cancellation
         return shown;
     }
 

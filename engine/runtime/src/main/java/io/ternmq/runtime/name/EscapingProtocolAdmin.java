@@ -50,7 +50,7 @@ record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
         return admin.deleteGroup(escape(name));
     }
 
-    /** The API's schedules escape their topics themselves. */
+    /** Not wrapped, because the schedules API escapes topic names itself. */
     @Override
     public ScheduleAdmin schedules() {
         return admin.schedules();

@@ -117,10 +117,10 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         if (!paused.isEmpty()) {
             active.removeAll(paused);
         }
-        // Only a remote engine reads ahead, and only there are the round trips worth saving.
+        // Tailing saves round trips, which matters only for a remote engine (one with read-ahead).
         boolean isTailing = caughtUpReads == TAILING_READS && !left.isZero() && engine.readAheadCount() > 0;
         int earlierReads = caughtUpReads;
-        caughtUpReads = 0; // also if this read fails
+        caughtUpReads = 0; // reset first, so that a failed read ends tailing
         hasSeenBacklog = false;
         Collections.rotate(active, -turn++);
         if (!isTailing) {
@@ -129,7 +129,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         if (messages.isEmpty() && !left.isZero() && !active.isEmpty()) {
             await(active, countMax, left, messages);
         }
-        if (isTailing && messages.isEmpty() && !closing.isDone()) { // the wait may be shorter than a round trip
+        // read directly, because the wait may have ended before the long polls could respond
+        if (isTailing && messages.isEmpty() && !closing.isDone()) {
             readEach(active, countMax, messages);
         }
         if (!messages.isEmpty() && messages.size() < countMax && !hasSeenBacklog) {
@@ -181,7 +182,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         }
     }
 
-    /** Long-polls all partitions and collects the responses that have arrived with the first messages. */
+    /** Long-polls all partitions until one has messages, then collects all responses that have arrived. */
     private void await(List<Partition> active, int countMax, Duration wait, List<ReceivedMessage> messages) {
         CompletableFuture<Boolean> timeout =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, Awaiting.nanos(wait), TimeUnit.NANOSECONDS);
@@ -218,7 +219,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         return response;
     }
 
-    /** The poll must be done. */
+    /** Returns whether the poll returned messages. The poll must have completed. */
     private static boolean hasMessages(PendingPoll poll) {
         return !poll.response().isCompletedExceptionally()
                 && !poll.response().join().messages().isEmpty();

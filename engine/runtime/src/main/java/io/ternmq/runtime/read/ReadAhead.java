@@ -13,12 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched, and two
- * once the caller has reached a prefetched one. A partition holds at most three responses. Not thread-safe.
+ * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched. Once
+ * the caller starts on a prefetched batch, two batches are prefetched. A partition holds at most three responses. Not
+ * thread-safe.
  */
 final class ReadAhead {
 
-    /** With responses of 512 KiB, a reader holds about 12 MiB of records at most. */
+    /**
+     * The maximum number of partitions with prefetching. With responses of 512 KiB, a reader then holds about 12 MiB.
+     */
     static final int PARTITIONS_MAX = 8;
 
     /** A response with this many messages is taken as a sign of a backlog. */
@@ -29,8 +32,8 @@ final class ReadAhead {
     private final Map<Partition, Fetched> fetched = new HashMap<>();
 
     /**
-     * @param offset where the buffered response continues
-     * @param following the responses after it, in order
+     * @param offset the offset at which the buffered messages start
+     * @param following the prefetched responses that follow the buffered one, in order
      */
     private record Fetched(long offset, ReadResponse buffered, List<CompletableFuture<ReadResponse>> following) {}
 
@@ -50,8 +53,8 @@ final class ReadAhead {
         if (!ahead.buffered().messages().isEmpty() || following.isEmpty()) {
             return take(request, ahead.buffered(), following);
         }
-        // A prefetched empty response or failure may be stale by now. Keep the offset, because it may come from a
-        // reset.
+        // A prefetched empty response or failure may be stale by now, so read again. Use that response's next offset,
+        // because it may reflect an offset reset.
         var empty = new ReadResponse(List.of(), request.offset());
         ReadResponse response = Awaiting.get(following.get(0).exceptionally(failure -> empty));
         if (response.messages().isEmpty()) {
@@ -61,7 +64,8 @@ final class ReadAhead {
             return take(request, response, List.of());
         }
         CompletableFuture<ReadResponse> next = following.size() > 1 ? following.get(1) : prefetch(request, response);
-        // Sent on the engine's thread as soon as its offset is known, so that the server need not wait for the caller.
+        // The second prefetch is sent on the engine's thread as soon as the first completes, so that the server need
+        // not wait for the caller.
         return take(request, response, List.of(next, next.thenCompose(previous -> prefetch(request, previous))));
     }
 
@@ -95,8 +99,8 @@ final class ReadAhead {
     }
 
     /**
-     * Calls the engine through a future, which the JIT compiler does not inline. It would otherwise compile the whole
-     * request path into each method of a read, although most reads send no request.
+     * Calls the engine through a future to keep the JIT compiler from inlining the call. Inlining would compile the
+     * whole request path into every read method, although most reads send no request.
      */
     private CompletableFuture<ReadResponse> send(ReadRequest request) {
         var start = new CompletableFuture<ReadRequest>();

@@ -132,7 +132,7 @@ public final class EngineProducer implements Producer {
     @Override
     public void sendOneWay(Message message) {
         OutgoingMessage out = messagePreparer.of(message, plan);
-        if (resource != null) { // not one-way: the caller must know if the message is missing from the transaction
+        if (resource != null) { // send synchronously: the caller must know if the transaction lacks the message
             SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
@@ -173,7 +173,8 @@ public final class EngineProducer implements Producer {
             for (Message message : messages) {
                 out.add(messagePreparer.of(message, plan));
             }
-            check(out.stream().map(OutgoingMessage::message).toList()); // interceptors may have changed them
+            // validate again, because interceptors may have changed the messages
+            check(out.stream().map(OutgoingMessage::message).toList());
         } catch (RuntimeException e) { // one invalid message fails the whole batch
             interceptors.afterSend(out, e);
             throw e;

@@ -160,7 +160,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
             attemptNanos = plan.observesAttempts() ? engine.nanoTime() : 0;
             dispatch.to(partition, this);
         } catch (RuntimeException
-                | Error e) { // the application's selector must not block the sends queued behind this one
+                | Error e) { // a selector that throws must not block the sends queued behind this one
             onComplete(null, e);
         }
     }

@@ -29,7 +29,7 @@ public record SendPlan(
     private static final Class<?> DEFAULT_SELECTOR =
             QueueSelectors.byKeyOrInTurn().getClass();
 
-    /** The default selector ignores outcomes, so its sends are not timed. */
+    /** Returns whether the selector needs each attempt's outcome and duration. The default selector does not. */
     boolean observesAttempts() {
         return selector.getClass() != DEFAULT_SELECTOR;
     }

@@ -88,7 +88,7 @@ final class ChatMessage {
         notification.firing().forEach(alert -> add(alerts, notification, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
         notification.resolved().forEach(alert -> add(alerts, notification, alert, "resolved", now));
-        if (alerts.isEmpty()) { // otherwise receivers would show nothing for a test notification
+        if (alerts.isEmpty()) { // a test notification has no alerts, so add one for receivers to show
             Alert test = new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), notification.title());
             add(alerts, notification, test, "firing", "0001-01-01T00:00:00Z");
         }

@@ -84,7 +84,10 @@ public final class RuleEvaluator {
         return violations(rule, failed(schedules));
     }
 
-    /** Returns the violations of a backup-age rule. A scheduled backup is late only after 13/12 of its interval. */
+    /**
+     * Returns the violations of a backup-age rule. A scheduled backup may be late by a twelfth of its interval without
+     * violating the rule.
+     */
     public List<RuleViolation> evaluate(AlertRule rule, BackupAdmin.BackupStatus backups, long nowMs) {
         if (backups.failure() != null) {
             String text = "the last backup failed: " + backups.failure();
@@ -101,8 +104,8 @@ public final class RuleEvaluator {
     }
 
     /**
-     * Returns the violations of any rule on the shards' samples. Rejects the call if the current value of
-     * the rule's metric is not known.
+     * Evaluates a rule against the shards' samples and returns its violations. Throws if the current value of the
+     * rule's metric is unknown.
      */
     public List<RuleViolation> evaluate(AlertRule rule) {
         List<RuleViolation> found = switch (rule.watch()) {

@@ -38,7 +38,7 @@ public final class CallLoop {
         trackUnread.remove(share);
     }
 
-    /** A loop without unread responses is not woken. */
+    /** Schedules a timeout check, but only while there are unread responses, so that an idle loop is not woken. */
     private void scheduleSweep() {
         if (!isSweepScheduled && !trackUnread.isEmpty()) {
             isSweepScheduled = true;

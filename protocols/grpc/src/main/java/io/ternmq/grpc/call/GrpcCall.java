@@ -125,7 +125,10 @@ public final class GrpcCall<R> implements Caller {
         respond(ofStatus.apply(Statuses.OK));
     }
 
-    /** Returns a callback that passes its result to {@code done}, which responds, and that responds to any failure. */
+    /**
+     * Returns a callback for this call. On success it runs {@code done}, which must respond. On failure it sends an
+     * error response.
+     */
     public <T> Callback<T> then(Consumer<T> done) {
         return Callback.of(done, failure -> {
             if (failure.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {

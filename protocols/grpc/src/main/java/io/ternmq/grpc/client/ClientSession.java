@@ -153,7 +153,7 @@ public final class ClientSession implements DuplexConnection {
 
     @Override
     public boolean isWritable() {
-        return true; // An unwritable stream is skipped at write time.
+        return true; // writability is checked later, when a command is written
     }
 
     @Override

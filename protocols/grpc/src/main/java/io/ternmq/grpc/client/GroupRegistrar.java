@@ -45,7 +45,7 @@ public final class GroupRegistrar {
     public void addTransactionTopic(ClientSession session, String topic) {
         if (!session.isProducerOf(topic) && !memory.hasCapacity(MemoryUse.SUBSCRIPTIONS, 1)) {
             String unused = memory.reportRejection(MemoryUse.SUBSCRIPTIONS);
-            return; // Transaction checks go to other producers of the topic instead.
+            return; // out of memory budget; transaction checks go to the topic's other producers
         }
         session.addTransactionTopic(topic).ifPresent(evicted -> leaveProducers(session, evicted));
         members.joinProducers(session.member(), topic);

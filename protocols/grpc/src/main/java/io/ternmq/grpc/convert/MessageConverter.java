@@ -89,7 +89,8 @@ public final class MessageConverter {
         if (half > 0 && properties.containsKey(PropertyNames.TRANSACTION_ID)) {
             properties.put(
                     PropertyNames.TRANSACTION_ID,
-                    TransactionId.encode(half)); // Other protocols use the message id as the transaction id.
+                    // Replace the stored id with the gRPC form; other protocols use the message id.
+                    TransactionId.encode(half));
         }
         return properties;
     }

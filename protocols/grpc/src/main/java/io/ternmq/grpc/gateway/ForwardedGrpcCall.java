@@ -60,7 +60,8 @@ final class ForwardedGrpcCall<Q, R extends Message> {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
         start(shard, request, responses -> {
-            // The shard notices that these messages were not delivered only if the connection closes.
+            // If messages with auto-renewed leases are lost, close the connection. Only then does the shard stop
+            // renewing them.
             Runnable onLost = responses.stream().anyMatch(isRenewed) ? call.connection()::close : () -> {};
             long bytes =
                     responses.stream().mapToLong(Message::getSerializedSize).sum();

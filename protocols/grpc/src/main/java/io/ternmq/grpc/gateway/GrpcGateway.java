@@ -74,7 +74,10 @@ public final class GrpcGateway {
         add(MessagingServiceGrpc.getSyncLiteSubscriptionMethod(), (call, request) -> call.to(0, request));
     }
 
-    /** Every broker gets the endpoints that the client used. */
+    /**
+     * Registers the route and assignment queries. Their responses list each broker at the endpoints that the client
+     * used.
+     */
     private void routes() {
         add(MessagingServiceGrpc.getQueryRouteMethod(), (call, request) -> {
             Endpoints endpoints = orAdvertised(request.getEndpoints());
@@ -113,9 +116,9 @@ public final class GrpcGateway {
     }
 
     /**
-     * Picks the shard for a send, which does not name the client's queue. An ordering key always maps to the same
-     * shard, which forwards the message if the topic's partitioner requires it. Otherwise the message id decides, so
-     * that a retry reaches the same shard and is deduplicated.
+     * Picks the shard for a send, because the request does not say which queue the client chose. An ordering key always
+     * maps to the same shard, which forwards the message if the topic's partitioner requires it. Otherwise the message
+     * id decides, so that a retry reaches the same shard and is deduplicated.
      */
     private void send(ForwardedGrpcCall<SendMessageRequest, SendMessageResponse> call, SendMessageRequest request) {
         if (inbound.isBusy()) {

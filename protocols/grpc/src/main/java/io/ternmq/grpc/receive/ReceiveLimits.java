@@ -36,7 +36,7 @@ public final class ReceiveLimits {
 
     private ReceiveLimits() {}
 
-    /** @throws CallRejectedException if it is out of range */
+    /** @throws CallRejectedException if the invisible time is out of range */
     static long invisible(long ms, long minMs) {
         if (ms < minMs) {
             throw new CallRejectedException(

@@ -91,7 +91,7 @@ public final class SendHandler {
             ShardSession shard = messaging.session(grpcCall);
             shard.endTransaction(id.position(), id.offset(), topic, commits, grpcCall.then(done -> grpcCall.succeed()));
         } else {
-            grpcCall.succeed(); // A transaction check will follow.
+            grpcCall.succeed(); // The outcome is still unknown, so a transaction check will follow.
         }
     }
 
