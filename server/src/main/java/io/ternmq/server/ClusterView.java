@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param otherShards the other shards, as advertised to clients
  * @param copies this node's replicas of the other shards
  * @param first the metadata shard; null if this shard is the metadata shard
- * @param adapters returns the adapters of this shard, which it opens the first time
+ * @param adapters returns this shard's protocol adapters, opening them on the first call
  */
 record ClusterView(
         Supplier<Replicas> replicas,

@@ -43,7 +43,7 @@ final class EngineSettings {
     static ShardSettings shard(ServerConfig config, long newLogId) {
         ShardSettings shard = shard(config);
         LogSettings log = shard.log();
-        // No zero-filling: producers wait for the Raft log, never for an fsync of this one.
+        // No zero-filling to speed up fsync: in a cluster, producers wait only for the Raft log's fsync.
         return shard.withLog(
                 log.withSizes(log.segmentBytes(), 0, log.entryBytes()).withNewLogId(newLogId));
     }

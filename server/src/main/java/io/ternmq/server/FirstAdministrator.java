@@ -51,7 +51,10 @@ final class FirstAdministrator {
         }
     }
 
-    /** Like the above, for servers that share a database and may start at the same time. */
+    /**
+     * Creates the administrator if no user exists, on a server that shares its database with others that may start at
+     * the same time.
+     */
     static void createIfAbsent(AccountAdmin accounts, Path file) {
         if (!accounts.list().isEmpty()) {
             return;

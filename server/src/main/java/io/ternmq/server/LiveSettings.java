@@ -85,7 +85,7 @@ final class LiveSettings {
 
     /** Loads the stored settings if this node's copy of the metadata shard is current. */
     void refresh(ShardHandle metadata) {
-        // A leader of an older version cannot say whether the copy is current.
+        // A leader of an older version cannot tell whether this node's copy is current, so assume that it is.
         if (metadata.isCatalogCurrent() || metadata.isLeaderOutdated()) {
             try {
                 load(metadata.catalog()::setting);

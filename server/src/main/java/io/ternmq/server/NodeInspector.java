@@ -89,7 +89,7 @@ public final class NodeInspector {
         }
     }
 
-    /** Returns texts by file name, without credentials. */
+    /** Returns the contents of the support files by file name, with credentials removed. */
     Map<String, String> supportFiles() {
         ServerConfig config = current.get();
         String settings = ServerSetting.all().stream()

@@ -289,7 +289,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         LOG.info("This node leads {}and serves clients", name());
     }
 
-    /** Keeps new clients waiting, and returns the adapters that are to serve them. */
+    /** Makes new clients wait, and returns the protocol adapters that will serve them. */
     private ShardAdapters holdClients() {
         ports.holdClients();
         ShardAdapters opened =
@@ -393,7 +393,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
     @Override
     public void transferAnnounced() {
-        if (!closing) { // clients of a stopping node are better off at another node
+        if (!closing) { // If this node is stopping, its clients should fail over instead of waiting here.
             ports.transferAnnounced();
         }
     }

@@ -38,7 +38,7 @@ final class RegistrySettings {
 
     private String accepted = "";
     private boolean isFromCopy;
-    /** The text that the server has started with; null until then. */
+    /** The registry's text at the time the server started; null until it has started. */
     private @Nullable String proven;
 
     private @Nullable RegistryKey key;
@@ -167,8 +167,8 @@ final class RegistrySettings {
     }
 
     /**
-     * The last good copy must have the current live settings, because an older, shorter retention time would delete
-     * messages.
+     * Returns the text that the server started with, updated with the current live settings. Without the update, a
+     * restart could apply an older, shorter retention time and delete messages.
      */
     private String provenWithLiveChanges() throws IOException {
         Properties merged = SettingsReader.properties(Objects.requireNonNull(proven));
@@ -182,7 +182,7 @@ final class RegistrySettings {
     }
 
     /**
-     * Only the owner may read the file, because {@code store.url} may hold a password.
+     * Saves the last good copy. Only the owner may read the file, because {@code store.url} may hold a password.
      *
      * @param hasPending whether the accepted text has changes that take effect only at the next start
      */

@@ -37,10 +37,16 @@ final class RelayedPorts implements AutoCloseable {
     private static final int HTTP_PORT_INDEX = 4;
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
-    /** Longer than a follower takes to notice that its leader has stopped serving. */
+    /**
+     * How long an announced leadership transfer stays in effect. Longer than a follower takes to notice that its leader
+     * has stopped serving.
+     */
     private static final long ANNOUNCEMENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    /** Longer than a leader keeps its connections after a transfer. */
+    /**
+     * The delay before connections proxied to the former leader are closed after a transfer. Longer than that leader
+     * takes to close them itself.
+     */
     private static final long HANDOVER_MS_MAX = 2_000;
 
     private static final long RETRY_MS = 1_000;
@@ -162,8 +168,8 @@ final class RelayedPorts implements AutoCloseable {
 
     /**
      * Returns whether a leader has been known since this node started or last stepped down. Until then, the ports
-     * refuse connections: other nodes may still take this node for the leader and proxy clients here, where the
-     * clients would only wait. After an announced transfer they do not.
+     * refuse connections: other nodes may still take this node for the leader and proxy clients here, where the clients
+     * would only wait. An announced transfer is an exception, because the other nodes then know of the change.
      */
     private boolean hasSeenLeader() {
         return leaderKnown.getCount() == 0;
@@ -174,7 +180,7 @@ final class RelayedPorts implements AutoCloseable {
         return leaderProxy.localLoops();
     }
 
-    /** Keeps new clients for the local server, which is about to start. */
+    /** Makes new clients wait for the local server, which is about to start. */
     synchronized void holdClients() {
         leaderProxy.setMode(LeaderProxy.Mode.HOLD);
         state = State.SERVED_HERE;
@@ -203,7 +209,8 @@ final class RelayedPorts implements AutoCloseable {
         resolvedLeader = node == null ? null : resolve(node);
         boolean isTransfer = isTransferAnnounced();
         announcementEndNs = nanoClock.nanoTime();
-        if (before != null && isTransfer) { // the former leader closes them itself, without failing a request
+        // The former leader closes its connections without failing requests, so give it time to do that.
+        if (before != null && isTransfer) {
             runtime.node().internalCaller().callerLoop().later(HANDOVER_MS_MAX, leaderProxy::closeStaleConnections);
         } else if (before != null) {
             leaderProxy.closeStaleConnections(); // clients reconnect and reach the new leader

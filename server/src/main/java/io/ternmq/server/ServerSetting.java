@@ -687,7 +687,7 @@ public final class ServerSetting {
             "16MiB",
             "Maximum total size of partially received requests; beyond it, connections are closed.");
 
-    /** The settings that can change while the server runs. {@link ShardServer} passes them on. */
+    /** The settings that can change while the server runs. {@link ShardServer} applies the changes. */
     private static final List<Setting<?>> LIVE = List.of(
             LOGGING_LEVEL,
             OPEN_MESSAGES_MAX,

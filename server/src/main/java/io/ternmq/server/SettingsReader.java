@@ -29,7 +29,7 @@ public final class SettingsReader {
 
     /** The registry's URL; empty if there is none. */
     private String registry = "";
-    /** The keys that were set after the registry was named, and so override it. */
+    /** The keys that were set after {@code --config} named the registry. They override the registry's values. */
     private final Set<String> setLater = new HashSet<>();
 
     /**
@@ -178,8 +178,8 @@ public final class SettingsReader {
     }
 
     /**
-     * Returns the values read so far, with defaults for the rest. If a registry was named, reads it, and this reader
-     * must not be changed afterwards.
+     * Returns the values read so far, with defaults for the rest. If a registry is configured, it is read now, and this
+     * reader must not be changed afterwards.
      *
      * @throws SettingException if neither the registry's settings nor their last good copy can be used
      */

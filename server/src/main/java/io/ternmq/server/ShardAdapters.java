@@ -102,8 +102,8 @@ final class ShardAdapters implements AutoCloseable {
     }
 
     /**
-     * Detaches the adapters from the shard. In a cluster, requests in flight are completed first, and RocketMQ's clients
-     * are sent on to the next leader. Otherwise the ports are closed.
+     * Detaches the adapters from the shard. In a cluster, in-flight requests are completed first, and RocketMQ's
+     * clients are redirected to the next leader. A standalone server just closes the ports.
      */
     void resign(LocalShard shard) {
         if (sharedPorts == null) {
@@ -111,7 +111,8 @@ final class ShardAdapters implements AutoCloseable {
             return;
         }
         mqtt().ifPresent(MqttServer::resign);
-        runtime.node().router().shard(shard.number()).resign(shard); // gateways hold their new tunnels from now on
+        // From now on, new gateway tunnels wait for the next leader.
+        runtime.node().router().shard(shard.number()).resign(shard);
         long endNs = runtime.nanoClock().nanoTime() + RETIRE_NS_MAX;
         while (!retire() && runtime.nanoClock().nanoTime() - endNs < 0) {
             LockSupport.parkNanos(RETIRE_POLL_NS);

@@ -114,7 +114,7 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    /** Returns the settings of the queue, such as {@code prefix}. */
+    /** Returns the settings for the database engine, such as {@code prefix}. */
     public static Map<String, String> storeSettings(ServerConfig config) {
         return Stream.of(config.get(ServerSetting.STORE_SETTINGS).split(","))
                 .filter(pair -> !pair.isEmpty())

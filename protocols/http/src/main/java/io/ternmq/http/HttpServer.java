@@ -171,7 +171,7 @@ public final class HttpServer implements AutoCloseable {
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
-                .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
+                .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // generous, because the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
         HttpServer server = new HttpServer(options, settings, backend, gate, mqtt);
         try {
@@ -405,7 +405,7 @@ public final class HttpServer implements AutoCloseable {
         var unused = drained.toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(CLOSE_S_MAX, TimeUnit.SECONDS)
-                .handle((done, failure) -> true) // close() follows in any case
+                .handle((done, failure) -> true) // failures are ignored: close() follows anyway
                 .join();
     }
 

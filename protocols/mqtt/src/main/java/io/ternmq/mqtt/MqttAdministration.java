@@ -73,7 +73,7 @@ final class MqttAdministration implements ShardMqtt.Running {
         return onLoop(STEP_S_MAX, result -> result.onSuccess(MqttMetrics.counts(server.get())));
     }
 
-    /** Returns none if the loop does not respond, so that the server's other metrics are still reported. */
+    /** Returns an empty list if the MQTT event loop does not respond, so that the other metrics are still reported. */
     @Override
     public List<MetricsSnapshot.Family> metrics() {
         try {
@@ -139,7 +139,7 @@ final class MqttAdministration implements ShardMqtt.Running {
                 part -> step((state, result) -> result.onSuccess(state.retainedTopics(TopicFilter.of(filter), part))));
     }
 
-    /** The first use of MQTT begins to load the other shards' retained messages. */
+    /** Waits until the retained messages of all shards are loaded. Loading starts only when MQTT is first used. */
     private void awaitLoaded(SessionAdministration state, int waitsLeft, Callback<Boolean> result) {
         if (state.isLoaded()) {
             result.onSuccess(true);
@@ -158,7 +158,7 @@ final class MqttAdministration implements ShardMqtt.Running {
         }
     }
 
-    /** Combines the short pages of several steps into one. */
+    /** Builds one page by joining the partial pages that successive calls of {@code parts} return. */
     private static <T> Page<T> fill(Page.Request page, Function<Page.Request, Page<T>> parts) {
         List<T> items = new ArrayList<>();
         String next = page.after();

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves MQTT clients on an event loop of its own, whenever this node leads the metadata shard. The state of a
- * leadership is created on its first connection, or at once if there are persistent sessions to resume.
+ * Serves MQTT clients on a dedicated event loop while this node leads the metadata shard. Each time the node becomes
+ * leader, the server's state is created on the first connection, or at once if there are persistent sessions to resume.
  */
 public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
@@ -70,7 +70,10 @@ public final class MqttServer implements AutoCloseable {
     private volatile @Nullable Leadership leadership;
     private volatile MqttConnectionLimits limits;
 
-    /** @param sharedListeners creates the listeners of fixed ports that the node keeps open; null if it keeps none */
+    /**
+     * @param sharedListeners creates listeners for the fixed ports that stay open across leader changes; null if there
+     *     are no such ports
+     */
     public MqttServer(
             MqttSettings settings,
             Messaging messaging,
@@ -170,7 +173,7 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
-    /** Accepts a client of the HTTP port, on this node or another. Callable from any thread. */
+    /** Accepts an MQTT-over-WebSocket client, tunneled from the HTTP port of any node. Callable from any thread. */
     void adopt(Channel tunnel) {
         int highBytes = settings.connections().writeHighBytes();
         tunnel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(highBytes / 2, highBytes));
@@ -195,8 +198,8 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /**
-     * Closes the connections. In-flight requests get no response. Ports that the node does not keep open are released,
-     * because the next leader may run on the same machine.
+     * Closes the connections; in-flight requests get no response. Also releases the ports, unless they stay open across
+     * leader changes, because the next leader may run on the same machine.
      */
     public void resign() {
         Leadership last = leadership;
@@ -208,7 +211,7 @@ public final class MqttServer implements AutoCloseable {
             last.administration.set(null);
             last.tunnels.stopListening(Tunnels.MQTT);
             loop.submit(last::end).awaitUninterruptibly();
-            EventLoops.awaitPoll(group); // so that its last writes reach the shard before that closes
+            EventLoops.awaitPoll(group); // Lets the event loop's last writes reach the shard before the shard closes.
         }
     }
 
@@ -224,7 +227,7 @@ public final class MqttServer implements AutoCloseable {
         group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 
-    /** All that belongs to one leadership. Its methods run on the event loop. */
+    /** The server's state for one period as leader. Its methods run on the event loop. */
     private final class Leadership {
         final LocalShard shard;
         final Tunnels tunnels;

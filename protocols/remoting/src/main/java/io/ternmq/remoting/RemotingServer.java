@@ -161,8 +161,8 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /**
-     * Stops taking requests, and lets go of each connection once its requests have their responses. Call it again until
-     * it returns true, which means that no connection is left.
+     * Stops taking requests, and detaches each connection once its in-flight requests are answered. Call repeatedly
+     * until it returns true, which means that no connection is left.
      */
     public boolean retire() {
         return contexts.values().stream().map(LoopContext::retire).reduce(true, Boolean::logicalAnd);

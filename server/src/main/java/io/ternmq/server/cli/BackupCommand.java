@@ -80,7 +80,8 @@ final class BackupCommand extends QueueCommand {
         BackupStore store = BackupText.store(destination, context);
         var pacer = new BackupPacer(
                 rate == null ? BackupSettings.RATE_DEFAULT : Amounts.parse("--rate", rate, RATE), context.clock());
-        // After Ctrl-C the server's pin and the destination's lock are released at once, instead of expiring.
+        // On Ctrl-C, release the server's retention hold and the destination's lock at once, rather than let them
+        // expire.
         try (var signal = new StopSignal()) {
             signal.setExitStatus(ExitStatus.FAILED);
             signal.onStop(pacer::stop);

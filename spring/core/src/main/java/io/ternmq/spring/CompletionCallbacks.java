@@ -21,8 +21,8 @@ final class CompletionCallbacks {
         OUTSIDE,
         INSIDE,
         /**
-         * In a transactional method that a completion callback has called. The method either runs in a new
-         * transaction, or only appears to take part in the transaction that has finished.
+         * A completion callback has called a transactional method. That method either runs in a new transaction, or has
+         * joined the finished one, which will not commit again.
          */
         INSIDE_TRANSACTIONAL_METHOD
     }

@@ -75,7 +75,7 @@ final class ManualClock implements EmbeddedTime, TestClock {
         tasks.remove(task);
     }
 
-    /** Times out in real time, because the waiting thread may be the one that advances the clock. */
+    /** Applies the timeout in real time, because the waiting thread may be the only one that advances this clock. */
     @Override
     public <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
         CompletableFuture<T> unused =

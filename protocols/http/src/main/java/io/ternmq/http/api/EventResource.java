@@ -57,7 +57,7 @@ public final class EventResource {
 
     private void listen(HttpCall call) {
         Stream stream = new Stream(call);
-        // Reading the parameter here marks it as used. Each event reads it again to select the shard.
+        // Marks the parameter as read, so that the next line accepts it. Each event reads it again to select the shard.
         String unusedBroker = call.get(HttpCall.BROKER);
         call.requireParametersRead();
         if (call.isHead()) {

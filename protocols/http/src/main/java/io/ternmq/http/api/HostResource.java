@@ -29,7 +29,7 @@ public final class HostResource {
     private Host host() {
         try {
             Path existing = directory.toAbsolutePath();
-            while (!Files.exists(existing) && existing.getParent() != null) { // it may be created on demand
+            while (!Files.exists(existing) && existing.getParent() != null) { // the directory may not exist yet
                 existing = existing.getParent();
             }
             FileStore disk = Files.getFileStore(existing);

@@ -240,8 +240,8 @@ public final class HttpCall {
     }
 
     /**
-     * Runs an admin request and responds with its result as JSON. The request of a GET may read the query itself,
-     * because a read has no effect, and unread parameters are still rejected before the response.
+     * Runs an admin request and responds with its result as JSON. For a GET, the function itself may read query
+     * parameters: a GET changes nothing, so unread parameters can still be rejected after it has run.
      */
     public void respond(Function<AdminAreas, ?> request) {
         if (isRead()) {

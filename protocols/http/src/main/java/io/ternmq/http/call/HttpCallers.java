@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the callers of HTTP requests. Thread-safe. */
+/** Creates the {@link Caller} objects that represent HTTP clients to the broker. Thread-safe. */
 public final class HttpCallers {
     private static final long MEMORY_BYTES_MAX = 32L * 1024 * 1024;
     private static final long SHARE_BYTES_MAX = 16L * 1024 * 1024;
@@ -57,8 +57,8 @@ public final class HttpCallers {
     }
 
     /**
-     * Returns the caller for one request. The code that calls this method must close the memory share of the result.
-     * Call on the request's event loop.
+     * Returns a {@link Caller} for one request; its memory share must be closed after use. Call on the request's event
+     * loop.
      */
     public Caller of(RoutingContext context, CallerIdentity identity, HostAddress address) {
         EventLoop loop = ((ContextInternal) context.vertx().getOrCreateContext()).nettyEventLoop();

@@ -68,7 +68,10 @@ public record MessageJson(
         return shown;
     }
 
-    /** Returns the property KEYS for a request's {@code key} and {@code keys}; rejects them if they disagree. */
+    /**
+     * Returns the value of the KEYS property, built from a request's {@code key} and {@code keys}. Rejects the request
+     * if the two disagree.
+     */
     public static @Nullable String storedKeys(@Nullable String key, @Nullable List<String> keys) {
         if (keys == null || keys.isEmpty()) { // generated clients send an empty array for none
             return key;

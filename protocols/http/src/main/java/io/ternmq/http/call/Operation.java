@@ -43,7 +43,7 @@ public record Operation(
         return perShard(parameters);
     }
 
-    /** Returns the operation as a server with several shards offers it. */
+    /** Returns this operation for a server with several shards: a per-shard operation gains the broker parameter. */
     public Operation withShards() {
         return isPerShard ? perShard(Merges.concat(parameters, List.of(HttpCall.BROKER))) : this;
     }

@@ -20,7 +20,7 @@ public record Problem(
         @Nullable String expected) {
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    /** The error code of a request that may only create, if its resource exists. */
+    /** The error code for a create-only request whose resource already exists. */
     static final String EXISTS = "exists";
 
     /** Matches the project-wide format of validation errors. */

@@ -98,7 +98,7 @@ final class ResponseWriter {
         HttpServerConnection connection =
                 (HttpServerConnection) context.request().connection();
         long timer = context.vertx().setTimer(FLUSH_MS_MAX, fired -> {
-            // HttpConnection.close would wait for the flush.
+            // Closes the Netty channel directly, because HttpConnection.close would wait for the flush.
             if (connection.channelHandlerContext().channel().isOpen()) {
                 var unused = connection
                         .channelHandlerContext()

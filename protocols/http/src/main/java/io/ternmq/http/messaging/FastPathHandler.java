@@ -150,7 +150,8 @@ public final class FastPathHandler extends ChannelDuplexHandler {
 
     private void read(FastPathSend send, HttpContent content) {
         if (idle != null) {
-            idle.resetReadTimeout(); // the idle handler comes after this one and misses this read
+            // The idle handler is later in the pipeline and never sees this read, so reset its timeout here.
+            idle.resetReadTimeout();
         }
         send.read(content);
         if (content instanceof LastHttpContent) {

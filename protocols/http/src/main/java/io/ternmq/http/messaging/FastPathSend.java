@@ -150,10 +150,7 @@ final class FastPathSend implements ProduceCallback {
         return new MessageRecord().wrap(new UnsafeBuffer(ByteBufUtil.getBytes(encoded)), 0, encoded.readableBytes());
     }
 
-    /**
-     * Writes the response for a send that no local shard completed and that was handed back to the sender for
-     * forwarding.
-     */
+    /** Writes the response for a send that is forwarded because no local shard completed it. */
     private final class Forwarded implements Callback<Sent> {
         @Override
         public void onSuccess(Sent sent) {

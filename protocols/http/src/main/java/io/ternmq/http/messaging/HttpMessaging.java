@@ -26,7 +26,10 @@ public interface HttpMessaging {
 
     void send(Caller caller, Send send, Callback<Sent> callback);
 
-    /** Returns an action that cancels the receive, and releases the messages that it still leases. */
+    /**
+     * Starts a receive, and returns an action that cancels it. Any messages that a cancelled receive leases are
+     * released.
+     */
     Runnable receive(Caller caller, Take take, Callback<Taken> callback);
 
     /** @param shard the shard to use if the lease text has no shard number */

@@ -132,7 +132,10 @@ public final class MqttWebSockets {
                 .map(String::strip);
     }
 
-    /** Returns null unless the client is a page of an untrusted origin. Browsers always send the header. */
+    /**
+     * Returns a rejection if the client is a web page of an untrusted origin, or else null. Browsers always send the
+     * Origin header, so a client without it is allowed.
+     */
     private @Nullable Problem checkOrigin(HttpServerRequest request, RequestOrigin from) {
         String origin = request.getHeader("Origin");
         if (origin == null

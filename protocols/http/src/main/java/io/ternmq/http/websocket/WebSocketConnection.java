@@ -61,7 +61,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
         tunnel.send(bytes);
     }
 
-    /** A client that does not read its pongs gets no further ones. */
+    /** Responds with a pong, unless the previous pong is still unsent because the client is not reading. */
     @Override
     public void onPing(byte[] payload) {
         if (!isPongUnsent) {

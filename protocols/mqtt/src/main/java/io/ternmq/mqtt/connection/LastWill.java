@@ -25,10 +25,10 @@ final class LastWill {
     final Charge charge;
     private final long requestedDelayS;
 
-    /** The connections that wait until it is published. */
+    /** The callbacks of new connections that wait until this will is published or discarded. */
     final List<Runnable> waiting = new ArrayList<>(0);
 
-    /** Null after a restart; the user is then found by the identity. */
+    /** The user that registered the will. Null after a restart, when the user is looked up by identity instead. */
     @Nullable
     Principal login;
 
@@ -36,8 +36,8 @@ final class LastWill {
     long dueMs = NOT_DUE;
 
     /**
-     * Until this time, any new connection of the client discards the will, because it was the server that closed the
-     * previous one.
+     * The end of the grace period after a restart. A client that reconnects before then has its will discarded, because
+     * the server caused the disconnect.
      */
     long graceEndMs;
 
@@ -70,7 +70,9 @@ final class LastWill {
         return restored;
     }
 
-    /** Returns the seconds from the end of the connection until the will is due, at most until its session ends. */
+    /**
+     * Returns the seconds from the disconnect until the will is due: the requested delay, capped by the session expiry.
+     */
     long delayS() {
         return Math.min(requestedDelayS, sessionExpiryS);
     }

@@ -121,7 +121,7 @@ final class MqttConnection implements SessionConnection {
                 + Character.BYTES * clientIdChars
                 + (channel instanceof AbstractNioChannel ? NIO_HEAP_BYTES : 0)
                 + (hasTls ? TLS_HEAP_BYTES : 0);
-        // The heap size of a TLS engine is too uncertain to borrow memory for it.
+        // TLS connections never borrow from other memory reserves, because their heap size is too uncertain.
         isBorrowing = !hasTls && memory.lendsToConnection(ownBytes);
         boolean fits = isBorrowing
                 || (withHeadroom
@@ -247,7 +247,7 @@ final class MqttConnection implements SessionConnection {
      */
     void suspend(long bytes) {
         isSuspended = true;
-        heldBytes += bytes; // A rejected publish may suspend while a request is waiting.
+        heldBytes += bytes; // Adds up, because a rejected publish may suspend a connection that is already suspended.
         connections.requestBytesChanged(bytes);
     }
 
@@ -311,8 +311,8 @@ final class MqttConnection implements SessionConnection {
     public boolean publish(
             MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
         long secondsLeft = message.secondsLeft(nowMs);
-        // Expiry applies only until delivery has begun. Other protocols may use a topic named $SYS, but their messages
-        // must not pass as the server's.
+        // Skip an expired message, unless this is a resend. Also skip messages that other protocols sent to a topic
+        // named $SYS, which clients would mistake for the server's statistics.
         if ((secondsLeft == 0 && !isDuplicate) || SysTopics.covers(message.topic())) {
             return false;
         }

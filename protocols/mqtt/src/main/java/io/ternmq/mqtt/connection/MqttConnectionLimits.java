@@ -42,13 +42,13 @@ public record MqttConnectionLimits(
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    /** Back-pressure: the messages per client awaiting storage at which reading pauses. */
+    /** Reading from a client pauses when this many of its messages are waiting to be stored. */
     static final int PUBLISHES_MAX = 1_000;
 
-    /** The heap size of those messages at which reading pauses. */
+    /** Reading from a client pauses when its messages that are waiting to be stored use this much heap. */
     static final long PUBLISH_BYTES_MAX = 4L * MIB;
 
-    /** The heap size of all clients' requests above which publishers are paused. */
+    /** Publishers are paused when the in-flight requests of all clients use more than this much heap. */
     static final long ALL_PUBLISH_BYTES_MAX = 48L * MIB;
 
     private static final int WRITE_HIGH_BYTES = 256 * KIB;

@@ -165,7 +165,7 @@ public final class MqttConnections {
                 + "; see connection.count-max)";
     }
 
-    /** Registers a socket. Returns false if there are too many sockets even to wait for its CONNECT and reject it. */
+    /** Registers a new socket. Returns false if it must be closed at once, without waiting for its CONNECT. */
     boolean opened(MqttConnection connection) {
         traffic.sockets++;
         if (open.size() >= limits.connectionsMax() + SURPLUS_SOCKETS_MAX) {

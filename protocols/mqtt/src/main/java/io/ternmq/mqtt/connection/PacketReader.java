@@ -139,13 +139,13 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Like {@link #handleBuffered}, and leaves no message held back, even after a bad packet. */
+    /** Calls {@link #handleBuffered}, then submits any open batch of messages, even if a packet was invalid. */
     private boolean handleBurst() {
         try {
             boolean isPaused;
             do {
                 isPaused = handleBuffered();
-            } while (handler.flush()); // A batch that is rejected at once may end the pause.
+            } while (handler.flush()); // Repeat, because an immediate rejection of the batch may end the pause.
             return isPaused;
         } finally {
             boolean unused = handler.flush();

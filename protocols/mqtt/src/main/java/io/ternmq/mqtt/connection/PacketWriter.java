@@ -120,7 +120,10 @@ final class PacketWriter {
         written(room(packet.length).writeBytes(packet));
     }
 
-    /** Returns a buffer with that many free bytes. The buffers of one flush double in size, so little is wasted. */
+    /**
+     * Returns a buffer with at least {@code bytes} free. Between flushes, each new buffer is twice the size of the
+     * previous one (up to a limit), so little space is wasted.
+     */
     private ByteBuf room(int bytes) {
         ByteBuf out = gathered;
         if (out == null || out.writableBytes() < bytes) {

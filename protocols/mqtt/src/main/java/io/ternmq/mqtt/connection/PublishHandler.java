@@ -29,13 +29,19 @@ final class PublishHandler {
     /** The QoS 2 packet ids that count toward the Receive Maximum: from PUBLISH until PUBCOMP or a rejection. */
     private Set<Integer> openIds = Set.of();
 
-    /** A linked list keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
+    /**
+     * The head of the list of pending acknowledgements. The list keeps them in PUBLISH order, even if a later packet is
+     * rejected immediately.
+     */
     private @Nullable Acknowledgement first;
 
     private @Nullable Acknowledgement last;
     private int openQos1Count;
 
-    /** The last message that was submitted since {@link #flush}, if later ones may follow it in a batch. */
+    /**
+     * The previous message, which the next one may be batched with; null after {@link #flush} or if batching is not
+     * possible.
+     */
     private @Nullable PublishContent previous;
 
     private @Nullable OpenBatch batch;
@@ -201,7 +207,8 @@ final class PublishHandler {
         @Override
         public void onRejected(RejectedException rejection) {
             if (rejection.errorCode() == ErrorCode.STOPPED) {
-                onUnknown(rejection.detail()); // After reconnecting, the client may reach the leader.
+                // Disconnects the client, so that it reconnects and may reach the new leader.
+                onUnknown(rejection.detail());
             } else {
                 reject(ReasonCode.of(rejection.errorCode()), rejection.detail());
             }
@@ -214,15 +221,15 @@ final class PublishHandler {
             complete(ReasonCode.UNSPECIFIED, detail);
         }
 
-        /** With QoS 0 a rejection is only logged. */
+        /** Logs the rejection and completes this PUBLISH with it. The client is not notified for QoS 0. */
         void reject(int rejectionReason, String detail) {
             connections.warn(
                     "refused " + rejectionReason,
                     "Rejected a message from the MQTT client '" + client.id() + "'",
                     detail);
             if (qos > 0 && !client.isV5()) {
-                // The connection closes after the earlier acknowledgements, and the client then resends this message.
-                // No later one may be stored before it.
+                // An MQTT 3 client is disconnected once the earlier acknowledgements are sent, and then resends this
+                // message. Suspend processing, so that no later message is stored ahead of it.
                 suspends = false;
                 client.suspend(0);
             }

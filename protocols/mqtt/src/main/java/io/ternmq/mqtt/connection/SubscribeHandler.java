@@ -71,7 +71,10 @@ final class SubscribeHandler {
         return request.filter().startsWith(SharedFilter.PREFIX) ? Math.min(1, request.qos()) : request.qos();
     }
 
-    /** Returns the requested {@code $SYS} filters that get the current values. Call before subscribing. */
+    /**
+     * Returns those requested {@code $SYS} filters whose Retain Handling asks for the current values. Call before
+     * subscribing.
+     */
     private static List<String> sysFiltersForRetained(MqttSession session, List<SubscriptionRequest> requests) {
         List<SubscriptionRequest> requested = requests.stream()
                 .filter(each -> SysTopics.covers(each.filter()))
@@ -137,7 +140,8 @@ final class SubscribeHandler {
             return new FilterError(
                     ReasonCode.NOT_AUTHORIZED, "the user may not be a member of the group '" + shared.group() + "'");
         }
-        // A member takes messages away from the others, so it needs permission for all of them.
+        // A shared subscriber takes messages away from the other members, so it needs permission for every message that
+        // the filter matches.
         String topic = shared.filter().brokerTopic();
         return topic == null
                 ? require(

@@ -85,7 +85,10 @@ final class SysStatistics {
         load(loadName, count, minutes);
     }
 
-    /** The time between samples is arbitrary, because none is taken while nobody subscribes. */
+    /**
+     * Updates and reports the moving averages of a counter. The time since the last sample varies, because no samples
+     * are taken while there are no subscribers.
+     */
     private void load(String name, long count, double minutes) {
         Load load = loads.computeIfAbsent(name, missing -> new Load());
         for (int i = 0; i < LOAD_MINUTES.length; i++) {

@@ -170,7 +170,7 @@ final class SysTopics {
     /** Publishes new statistics if they are due and subscribed to. Call once per second. */
     void sweep() {
         if (!cursors.isEmpty()) {
-            if (sampleIfDue()) { // An administrator may have removed subscriptions.
+            if (sampleIfDue()) { // Refreshes the subscriptions too, because an administrator may have removed some.
                 for (MqttConnection client : List.copyOf(cursors.keySet())) {
                     update(client, Objects.requireNonNull(client.session()).systemSubscriptions());
                 }
@@ -195,7 +195,7 @@ final class SysTopics {
         List.copyOf(cursors.keySet()).forEach(this::pump);
     }
 
-    /** Sends the changed values while the client accepts them, each after checking its current permissions. */
+    /** Sends changed values while the connection is writable, checking the client's permission for each value. */
     private void pump(MqttConnection client) {
         Cursor cursor = cursors.get(client);
         if (cursor == null || cursor.sentTo == version) {

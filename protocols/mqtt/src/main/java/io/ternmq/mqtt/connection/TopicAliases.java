@@ -51,10 +51,10 @@ final class TopicAliases {
     }
 
     /**
-     * Gives an outgoing packet its topic's alias. The first topics of a connection keep their aliases: replacing them
-     * would make every packet larger for a client that receives many topics in turn.
+     * Sets the topic alias of an outgoing packet. Aliases go to the first topics sent and are never reassigned, because
+     * reassigning would enlarge every packet for a client that cycles through many topics.
      *
-     * @param packetBytesMax a new alias is assigned only to a packet that is sure to be sent with it
+     * @param packetBytesMax the client's Maximum Packet Size; a packet that might exceed it gets no new alias
      */
     void assign(PublishEncoder packet, int aliasesMax, long packetBytesMax) {
         String topic = packet.topic();

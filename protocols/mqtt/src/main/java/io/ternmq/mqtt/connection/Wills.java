@@ -37,12 +37,12 @@ final class Wills {
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
     private static final String ROW_PREFIX = "will/";
 
-    /** Upper bounds of the memory that the shard charges for a row. */
+    /** The shard charges at most this much heap per stored row, plus the next constant for each byte. */
     private static final int ROW_HEAP_BYTES = 500;
 
     private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
 
-    /** Counting at least this much for each will also limits the number of rows. */
+    /** The minimum size that a will counts as, so that the size limit also bounds the number of wills. */
     private static final int STORED_BYTES_MIN = 256;
 
     private static final int SMALL_BYTES_MAX = 4 * 1024;
@@ -96,7 +96,7 @@ final class Wills {
             will.graceEndMs = nowMs + graceMs;
             schedule(will, nowMs + Math.max(graceMs, delayMs));
             if (delayMs > graceMs) {
-                unsaved.add(clientId); // Otherwise each restart would begin the delay again.
+                unsaved.add(clientId); // Stores the due time; otherwise each restart would begin the delay again.
             }
         });
     }
@@ -165,8 +165,8 @@ final class Wills {
     }
 
     /**
-     * Ends the will of a client's previous connection, and then continues. The will is discarded if the client has
-     * returned in time, and published if its session has ended.
+     * Discards or publishes the will of a client's previous connection, then runs {@code next}. The will is discarded
+     * if the client has reconnected in time, and published if its session has ended.
      */
     void settle(String clientId, Principal user, boolean resumesSession, Runnable next) {
         LastWill will = byClientId.get(clientId);
@@ -276,7 +276,10 @@ final class Wills {
         }));
     }
 
-    /** Abandons the will if the client has reconnected, because it would contradict the client's later messages. */
+    /**
+     * Schedules another attempt to publish the will. Drops the will instead after too many attempts, or if the client
+     * has reconnected, because the will would contradict the client's later messages.
+     */
     private void retry(LastWill will, String problem) {
         will.isPublishing = false;
         if (isClosed) {
@@ -293,7 +296,7 @@ final class Wills {
         discard(will);
     }
 
-    /** Forgets the will. Once this registry is closed, its row stays for the next leader. */
+    /** Removes the will and its stored row. After {@link #close}, the row is kept for the next leader. */
     void discard(LastWill will) {
         byDueTime.remove(will);
         will.charge.resize(0);

@@ -107,11 +107,11 @@ public final class ApplicationMessageCache {
     }
 
     /**
-     * Makes messages available while the step runs, without caching them. Most are sent during the step, and caching
-     * them would only add work for the garbage collector.
+     * Makes messages available to {@link #get} only while {@code step} runs. They are not cached, because most are sent
+     * during the step, and caching would only add work for the garbage collector.
      *
-     * @param messages charged by the caller, and sorted by location. A message that retention has moved may be out of
-     *     order; if it is missed, it is loaded from the log.
+     * @param messages sorted by location; the caller accounts for their memory. A message that retention has moved may
+     *     be out of order; if the lookup misses it, it is loaded from the log.
      */
     public void lend(List<ApplicationMessage> messages, Runnable step) {
         List<ApplicationMessage> before = lent;
@@ -226,7 +226,7 @@ public final class ApplicationMessageCache {
         }
     }
 
-    /** One read, filled on a reader thread and completed on the event loop. */
+    /** One read from the log. It runs on a reader thread, and its result is handled on the event loop. */
     private final class Load implements Callback<Boolean> {
         private final Loader loader;
         private final long[] locations;

@@ -38,7 +38,10 @@ public final class DeliveryMemory {
                 && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
     }
 
-    /** The consumers of all protocols share these bytes, which are half of the reserve while connections borrow. */
+    /**
+     * Returns the memory guaranteed for deliveries to consumers of all protocols. It is halved while connections are
+     * borrowing memory.
+     */
     private long guaranteedBytes() {
         return account.budget().guaranteedBytes(MemoryUse.DELIVERIES);
     }

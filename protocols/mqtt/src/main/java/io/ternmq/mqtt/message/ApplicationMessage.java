@@ -41,7 +41,10 @@ public final class ApplicationMessage implements TailedMessage {
         return new ApplicationMessage(record, location, new MessageEnvelope(record, mapping));
     }
 
-    /** Returns true only if both have the same topics, publisher, QoS, RETAIN flag and properties. */
+    /**
+     * Returns true only if this message and {@code other} have the same topics, publisher, QoS, RETAIN flag and
+     * properties.
+     */
     public boolean sharesEnvelopeWith(ApplicationMessage other) {
         return envelope == other.envelope;
     }
@@ -79,8 +82,8 @@ public final class ApplicationMessage implements TailedMessage {
     }
 
     /**
-     * Returns the broker topic of the first level. Permissions refer to this topic, even if the message is stored in
-     * another.
+     * Returns the broker topic that the first level of the MQTT topic name maps to. Permissions are checked against
+     * this topic, even if the message is stored in a different one.
      */
     public String brokerTopic() {
         return envelope.brokerTopic;

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link ApplicationMessage} takes from its record's topic and properties. Immutable. */
+/** The metadata of an {@link ApplicationMessage}, parsed from its record's topic and properties. Immutable. */
 final class MessageEnvelope {
     private static final int QOS_MAX = 2;
     private static final byte[] NO_PROPERTIES = {};
@@ -24,10 +24,13 @@ final class MessageEnvelope {
     final long expiryS;
     final byte[] properties;
 
-    /** Whether the topic name also depends on the record's time, because the rule that placed it may have ended. */
+    /**
+     * Whether the MQTT topic name also depends on the record's timestamp, because topic mapping rules can change over
+     * time.
+     */
     final boolean dependsOnTime;
 
-    /** The value of the record's unique key, as offsets from the record's end; both 0 if it has none. */
+    /** Where the unique key's value begins and ends, relative to the record's end; both 0 if there is no key. */
     final int keyBegin;
 
     final int keyEnd;

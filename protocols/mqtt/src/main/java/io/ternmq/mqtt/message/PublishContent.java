@@ -23,14 +23,17 @@ public record PublishContent(
     private static final int TEXT_LINES = 5;
     private static final int OWN_PROPERTY_BYTES = 256;
 
-    /** A name is stored up to three times, with up to three bytes per character. */
+    /** A topic name is stored up to three times, with up to three bytes per character. */
     private static final int STORED_BYTES_PER_CHAR = 9;
 
     public PublishContent to(String newTopic, long newDelayMs) {
         return new PublishContent(newTopic, payload, qos, isRetained, properties, newDelayMs);
     }
 
-    /** Returns whether both differ only in their payloads, and need nothing stored besides their records. */
+    /**
+     * Returns whether this message and {@code other} differ only in their payloads, and need no extra stored state such
+     * as a QoS 2 packet id or a retained copy.
+     */
     public boolean mayShareBatchWith(PublishContent other) {
         return qos == other.qos && topic.equals(other.topic) && isPlain() && other.isPlain();
     }

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the records of the tailed queues. Consecutive records of one publisher and topic mostly have the same
- * properties apart from their unique keys. Those are parsed once, and their messages share the result. Thread-safe.
+ * Decodes the records that are tailed from the log. Consecutive records of one publisher and topic usually differ only
+ * in their unique key and body, so the previous record's parsed properties are reused. Thread-safe.
  */
 public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessage> {
     private static final int SUFFIX_BYTES_MAX = 512;
@@ -30,7 +30,7 @@ public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessa
             }
             for (int i = keyBegin; i < keyEnd; i++) {
                 if (other[i] == MqttRecordProperties.ENTRY_SEPARATOR) {
-                    return false; // A shorter key, followed by another property.
+                    return false; // The other record has a shorter key, followed by another property.
                 }
             }
             return true;

@@ -70,10 +70,10 @@ final class DelayedRetained {
     }
 
     /**
-     * Checks that the message could be published now, and completes once it can be sent to {@link #TARGET}. The row
-     * makes the next start look for due messages even if no client connects.
+     * Checks that the message could be published now, and completes once it can be sent to {@link #TARGET}. Also stores
+     * the progress row, which makes the server look for due messages after a restart even if no client connects.
      *
-     * @param topic the broker topic of its name
+     * @param topic the broker topic that the message's MQTT topic name maps to
      */
     void admit(PublishService.Sender from, PublishContent content, String topic, Callback<AtomicBatch> callback) {
         try {
@@ -160,7 +160,9 @@ final class DelayedRetained {
         return new DueBatch(messages, offset, bytes);
     }
 
-    /** The publisher's permission was checked when the message arrived, as for any delayed message. */
+    /**
+     * Decodes a due message. Its sender gets full rights, because permissions were checked when the message arrived.
+     */
     private static DueMessage decode(MessageRecord record) {
         Map<String, String> stored =
                 MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength());
@@ -169,7 +171,7 @@ final class DelayedRetained {
                 PublishContent.restore(stored, record.body()));
     }
 
-    /** An operator can send anything to the topic. */
+    /** Validates the topic name again, because an operator can write arbitrary messages to the internal topic. */
     private static boolean isPublishable(String name) {
         return TopicName.validate(name) == null
                 && name.charAt(0) != TopicFilter.SYSTEM_PREFIX

@@ -111,7 +111,7 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return new InFlightState(low, offset, done, received);
     }
 
-    /** Returns a copy whose offsets count from the first unacknowledged message. */
+    /** Returns a copy with all offsets shifted, so that the first unacknowledged message has offset 0. */
     InFlightState fromZero() {
         return new InFlightState(0, sentTo - low, shifted(done), shifted(received));
     }

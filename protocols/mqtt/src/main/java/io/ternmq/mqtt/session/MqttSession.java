@@ -187,7 +187,7 @@ public final class MqttSession {
         return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
     }
 
-    /** Returns its subscriptions whose filters begin with {@code $SYS}, which the connection serves. */
+    /** Returns the subscriptions to {@code $SYS} topics. The connection delivers those messages itself. */
     public List<SubscriptionRequest> systemSubscriptions() {
         return subscribers.values().stream()
                 .map(Subscriber::options)

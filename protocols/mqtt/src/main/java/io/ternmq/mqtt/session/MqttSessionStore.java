@@ -33,7 +33,7 @@ final class MqttSessionStore {
     private static final String EXPIRES = "expires/";
     private static final String MORE = "more/";
 
-    /** The subscriptions in a session's own row, which is the most that earlier versions allowed. */
+    /** The maximum number of subscriptions in a session's main row. Earlier versions allowed no more in total. */
     static final int FIRST_PART_COUNT = 1_000;
 
     /** Further subscriptions are stored in small parts, so that a SUBSCRIBE does not rewrite all of them. */
@@ -136,7 +136,7 @@ final class MqttSessionStore {
         removeParts(batch, clientId, part);
     }
 
-    /** Returns the value of the session's own row. */
+    /** Returns the text stored in the session's main row. */
     static String text(Row row) {
         return row.expiryS + " " + row.queue + " " + row.user + lines(row.subscriptions, 0, FIRST_PART_COUNT);
     }
@@ -157,7 +157,7 @@ final class MqttSessionStore {
         batch.removeWhilePresent(i -> moreKey(firstPart + i, clientId));
     }
 
-    /** Returns the lines that continue the session's own row. */
+    /** Returns the stored subscriptions that did not fit in the session's main row, one per line. */
     String moreSubscriptions(String clientId) {
         StringBuilder text = new StringBuilder();
         for (int part = 0; ; part++) {
@@ -178,7 +178,10 @@ final class MqttSessionStore {
         }
     }
 
-    /** Returns when the session ends. If its client was connected at the last stop, its interval begins now. */
+    /**
+     * Returns when the session expires. If its client was connected when the server last stopped, the expiry interval
+     * starts now.
+     */
     long expiresMs(String clientId, Row row, InFlightState flight, long nowMs) {
         String stored = flight.sentTo() == InFlightState.ANY ? null : state.get(EXPIRES + clientId);
         return stored == null ? nowMs + TimeUnit.SECONDS.toMillis(row.expiryS) : Long.parseLong(stored);

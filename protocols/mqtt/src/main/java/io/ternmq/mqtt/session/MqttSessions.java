@@ -231,7 +231,8 @@ public final class MqttSessions {
         }
         if (previous != null) {
             previous.end(SessionConnection.CloseReason.TAKEN_OVER);
-            existing = sessions.get(request.clientId()); // The session may have ended with its connection.
+            // Looks the session up again, because closing the connection may have ended it.
+            existing = sessions.get(request.clientId());
         }
         AtomicBatch batch = pubSub.state().newBatch();
         boolean replacesPersistent = existing != null && existing.isPersistent();
@@ -284,7 +285,7 @@ public final class MqttSessions {
             public void onRejected(RejectedException rejection) {
                 found.endConnect();
                 if (!sessionPresent && isActive(found) && found.connection() == null) {
-                    endNow(found); // Its queue was not created.
+                    endNow(found); // The new session's queue was never created.
                 }
                 callback.onRejected(rejection);
             }
@@ -439,7 +440,7 @@ public final class MqttSessions {
             connection.end(SessionConnection.CloseReason.DELETED);
         }
         AtomicBatch batch = pubSub.state().newBatch();
-        if (isActive(session)) { // It may have ended with its connection.
+        if (isActive(session)) { // Closing the connection may have ended the session.
             remove(session, batch);
         }
         store(batch, callback.after(stored -> {

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * permissions. An outbox lives as long as its connection. Event loop only.
  */
 final class Outbox implements ApplicationMessageCache.Loader {
-    /** The in-memory messages that a client may queue, unless {@link SessionLimits#messagesMax} is higher. */
+    /**
+     * The maximum number of in-memory messages queued per client, unless {@link SessionLimits#messagesMax} is higher.
+     */
     private static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
@@ -43,7 +45,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private long chargedBytes;
     private int nextPacketId = SessionQueue.PACKET_IDS + 1;
 
-    /** The time of the current {@link #pump}, which is read when first needed; 0 until then. */
+    /** The clock time, cached for the current {@link #pump} call; 0 until first needed. */
     private long pumpMs;
 
     private boolean isLoading;
@@ -184,7 +186,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         largestCount = Math.max(largestCount, waiting.size());
         searchedSlices += matches.sliceCount();
-        if (searchedSlices >= RetainedMatches.SLICES_PER_POLL) { // Long searches, or many, let others have their turn.
+        // After searching many slices, yield the event loop to other clients.
+        if (searchedSlices >= RetainedMatches.SLICES_PER_POLL) {
             isSearchPaused = true;
             context.pubSub().later(0, () -> {
                 isSearchPaused = false;
@@ -221,7 +224,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
     /** Sends the next message of the session queue. Returns whether there may be more. */
     private boolean sendQueued(SessionQueue queue) {
         MqttDelivery next = isClosed ? null : queue.next();
-        if (next == null || !(hasWindow() || queue.isReceived(next.offset()))) { // A PUBREL needs no window.
+        // A PUBREL may be sent even if the in-flight window is full.
+        if (next == null || !(hasWindow() || queue.isReceived(next.offset()))) {
             return false;
         }
         int packetId = queue.packetId(next.offset());

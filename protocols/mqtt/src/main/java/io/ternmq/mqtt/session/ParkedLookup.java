@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Finds the {@link ParkedReference}s of parked sessions in the key index. Sessions with the same filter share one
- * lookup. Blocks, so it belongs to a reader thread.
+ * lookup. Blocks, so it must run on a reader thread.
  */
 final class ParkedLookup {
     /** Bounds the memory of one lookup, however high {@link SessionLimits#messagesMax} is. */
@@ -16,7 +16,10 @@ final class ParkedLookup {
 
     private static final int CACHED_POSITIONS_MAX = 200_000;
 
-    /** Covers references that were decided before the parking and committed after it. */
+    /**
+     * How long before the parking time the lookup starts, to find references that were timestamped before the session
+     * was parked but committed afterwards.
+     */
     private static final long TIME_MARGIN_MS = 60_000;
 
     private final LocalReads reads;
@@ -37,14 +40,14 @@ final class ParkedLookup {
         this.lowestPosition = lowestPosition;
     }
 
-    /** Returns the first positions of a session's newest references, in ascending order. */
+    /** Returns the log positions of a session's newest references from {@code fromPosition} on, in ascending order. */
     long[] positions(ParkedSession session, long fromPosition) {
         long[] own = {};
         for (String filter : session.queueingFilters()) {
             long[] all = merge(own, find(FilterSketch.key(filter), countMax), fromPosition);
             own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
         }
-        // These may all be for other sessions, so they must not displace the session's own.
+        // References under ANY_KEY may all be for other sessions, so they do not count toward this session's limit.
         return merge(own, find(ParkedReference.ANY_KEY, POSITIONS_MAX), fromPosition);
     }
 

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 record ParkedReference(long location, int topicId, int qos, boolean isRetained, String name, String publisher) {
     static final String TOPIC = "TERN_MQTT_PARKED";
 
-    /** Replaces the keys of a message that matches too many filters. Every session looks it up. */
+    /** The single index key used for a message that matches too many filters. Every parked session looks it up. */
     static final long ANY_KEY = FilterSketch.key("#/#");
 
     private static final int TEXT_INDEX = Long.BYTES + Integer.BYTES + 2;

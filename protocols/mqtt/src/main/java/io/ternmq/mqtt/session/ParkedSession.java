@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param position the log position from which {@link ParkedReference}s apply to the session
  * @param parkedMs the time of that position
- * @param entries what was in its queue, in Base64; they get the offsets from 0 in the queue that the row names
+ * @param entries the entries of its queue, in Base64; on resumption they are written to a new queue from offset 0
  * @param flight the client's progress in these entries
  */
 record ParkedSession(

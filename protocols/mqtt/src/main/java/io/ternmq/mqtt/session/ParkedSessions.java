@@ -51,20 +51,22 @@ final class ParkedSessions {
     private final PagedMap pages;
     private final Charge charge;
 
-    /** The client ids whose entries are void. */
+    /** The client ids whose entries in the pages are stale, because the session was resumed or discarded. */
     private final NavigableSet<String> voided = new TreeSet<>();
 
     /** The client ids that are being parked, resumed or removed. */
     private final Set<String> busy = new HashSet<>();
 
-    /** The references that are routed, but not known to be stored. */
+    /** The references that the router has begun to store, and whose storage is not confirmed yet. */
     private final Set<ParkedReference> pending = new LinkedHashSet<>();
 
     private final FilterTree<SessionResumption> resuming = new FilterTree<>();
 
     private volatile FilterSketch sketch = new FilterSketch();
 
-    /** The sketch that the running scan builds, without the filters of sessions that are gone; or null. */
+    /**
+     * The replacement sketch that the running scan builds from the sessions still parked; null if no scan is running.
+     */
     private @Nullable FilterSketch nextSketch;
 
     private boolean isUsed;
@@ -128,7 +130,7 @@ final class ParkedSessions {
         }
     }
 
-    /** From now on, messages that match the session's filters are stored as references. */
+    /** Registers the session's filters, so that references to matching messages are stored from now on. */
     private void watch(ParkedSession session, boolean isRestored) {
         for (String text : session.queueingFilters()) {
             TopicFilter filter = TopicFilter.of(text);
@@ -200,7 +202,10 @@ final class ParkedSessions {
         return new PagedMap.Slice<>(sessions, pages.nextPage(clientId));
     }
 
-    /** Returns the keys with which a reference to the message must be stored; none if no parked session wants it. */
+    /**
+     * Returns the index keys under which to store a reference to the message; empty if no parked session subscribes to
+     * it.
+     */
     long[] keys(ApplicationMessage message) {
         long[] keys = sketch.match(message.topic(), KEYS_MAX);
         return keys.length > KEYS_MAX || isIncomplete ? new long[] {ParkedReference.ANY_KEY} : keys;
@@ -216,12 +221,12 @@ final class ParkedSessions {
         pending.remove(reference);
     }
 
-    /** Returns a live view, which must not be modified. */
+    /** Returns a live view of the references whose storage is not confirmed yet. It must not be modified. */
     Set<ParkedReference> pending() {
         return pending;
     }
 
-    /** Returns the resumptions by their sessions' filters, which they add and remove themselves. */
+    /** Returns the running resumptions, indexed by topic filter. Each resumption adds and removes its own entries. */
     FilterTree<SessionResumption> resuming() {
         return resuming;
     }
@@ -245,7 +250,7 @@ final class ParkedSessions {
         return new Changes();
     }
 
-    /** Changes to the pages. Their clients are busy until they are stored. */
+    /** A batch of changes to the pages. The affected clients are marked busy until the batch is stored. */
     final class Changes {
         private final PagedMap.Rewrite rewrite = pages.rewrite();
         private final AtomicBatch batch = state.newBatch();

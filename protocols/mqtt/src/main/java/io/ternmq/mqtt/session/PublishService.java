@@ -49,9 +49,10 @@ public final class PublishService {
     }
 
     /**
-     * Who publishes.
+     * The publisher of a message.
      *
-     * @param session null for a will or a message that was delayed, which may outlive its session and whose rejection cannot be reported
+     * @param session null for a will or a delayed message; these may outlive the session, so a rejection cannot be
+     *     reported to the client
      */
     public record Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
         boolean isWill() {
@@ -163,7 +164,10 @@ public final class PublishService {
         return pubSub.mapping().place(name, needsOwnTopic);
     }
 
-    /** Returns whether a message may have to create its topic first, so that later messages could overtake it. */
+    /**
+     * Returns whether publishing to this name may first have to create a topic, during which later messages could
+     * overtake this one.
+     */
     public boolean mayCreateTopic(String name) {
         return pubSub.publisher().mayCreate(place(name).topic(), name);
     }

@@ -9,7 +9,10 @@ import io.ternmq.protocol.limit.MemoryUse;
  * starts only when the heap is short, so that smaller installations keep the format that earlier versions can read.
  */
 final class ResidentLimit {
-    /** Keeps the rows well within the limits of a shard's settings, however large the heap is. */
+    /**
+     * The heap use above which paging starts even if memory is plentiful. It keeps the rows well within a shard's limit
+     * on stored settings.
+     */
     private static final long FIRST_BYTES_MAX = 48L * 1024 * 1024;
 
     private final MemoryAccount account;

@@ -34,19 +34,19 @@ final class RetainedIndex {
     private final Charge charge;
     private final RateLimitedLog warnings;
 
-    /** The number of retained messages minus that of the entries in the pages. */
+    /** The total number of retained messages minus the number of entries in the on-disk pages. */
     private long countDifference;
 
-    /** For each shard, the location of the first and of the latest change since the start. */
+    /** For each shard, the log locations of the first and the latest retained message published since startup. */
     private final Map<Integer, Long> firstLocations = new HashMap<>();
 
     private final Map<Integer, Long> latestLocations = new HashMap<>();
 
     /**
-     * A row.
+     * A recent change, held on the heap and stored as a row.
      *
      * @param ref may be a tombstone
-     * @param isPaged whether the pages have an entry with its name
+     * @param isPaged whether the on-disk pages also have an entry for its topic
      */
     private record Recent(RetainedRef ref, boolean isPaged) {
         int countDifference() {
@@ -154,7 +154,7 @@ final class RetainedIndex {
         warnings.warn("retained page", "Skipping retained messages: " + unreadable.detail());
     }
 
-    /** Returns the value of an entry in the pages. */
+    /** Encodes a reference as the value of a page entry. */
     static String text(RetainedRef ref) {
         return ref.location() + " " + ref.topicId();
     }
@@ -171,7 +171,7 @@ final class RetainedIndex {
         latestLocations.merge(ref.shard(), ref.location(), Math::max);
     }
 
-    /** Called for each loaded row, which may come from a publish whose outcome was unknown. */
+    /** Called for each row loaded from a shard. The row may reveal a publish whose outcome was unknown. */
     void onLoaded(RetainedRef ref) {
         latestLocations.computeIfPresent(ref.shard(), (shard, latest) -> Math.max(latest, ref.location()));
     }

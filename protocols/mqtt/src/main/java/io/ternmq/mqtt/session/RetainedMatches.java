@@ -24,7 +24,7 @@ final class RetainedMatches {
     private final Predicate<String> isPermitted;
     private final Predicate<RetainedRef> isLater;
 
-    /** The levels before the first wildcard. */
+    /** The filter's levels before its first wildcard. */
     private final String parent;
 
     /** The common prefix of all matching names except the parent; null for a filter without wildcards. */

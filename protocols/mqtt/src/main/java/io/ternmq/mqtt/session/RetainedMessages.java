@@ -40,7 +40,7 @@ final class RetainedMessages {
     private final RetainedIndex index;
     private final ResidentLimit limit;
 
-    /** The shards that have {@link RetainedRef#PAGED_ROW}. */
+    /** The shards that are marked as paged, by a {@link RetainedRef#PAGED_ROW} row. */
     private final BitSet pagedShards = new BitSet();
 
     /**
@@ -52,7 +52,7 @@ final class RetainedMessages {
     private boolean isCleaning;
     private boolean isPaging;
 
-    /** Set when rows could not be moved, until the next sweep. */
+    /** True from a failed attempt to move rows to the pages until the next sweep. */
     private boolean isPagingPaused;
 
     private String pagingFrom = "";
@@ -208,7 +208,7 @@ final class RetainedMessages {
         while (candidates.hasNext() && !rewrite.isFull() && chars < Math.min(COMMAND_CHARS_MAX, excessBytes / 2 + 1)) {
             Map.Entry<String, RetainedRef> row = candidates.next();
             RetainedRef ref = row.getValue();
-            // The rows of a shard that is not loaded may come from a stale replica.
+            // Only page out the rows of loaded shards; the others may come from a stale replica.
             if (publisher.isLoaded(ref.shard())) {
                 if (!pagedShards.get(ref.shard())) {
                     markPaged(ref.shard());

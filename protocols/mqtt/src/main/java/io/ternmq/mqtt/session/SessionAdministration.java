@@ -111,7 +111,7 @@ public final class SessionAdministration {
             }
         }
         List<MqttAdmin.MqttSubscriptionView> found = new ArrayList<>();
-        // An empty filter in the cursor means that its session is complete.
+        // An empty filter in the cursor means that all subscriptions of the cursor's session have been listed.
         MqttSession first = listing.find(clientId.isEmpty() ? afterClient : clientId);
         if (first != null && (!afterFilter.isEmpty() || afterClient.isEmpty())) {
             addSubscriptions(first, topic, afterFilter, page.limit() + 1, found);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * copy. Event loop only.
  */
 final class SessionListing {
-    /** Limits how long one request keeps the event loop busy. */
+    /** The maximum number of slices that one request scans, so that it does not hold up the event loop. */
     private static final int SLICES_MAX = 64;
 
     private static final int RESIDENTS_PER_SLICE = 256;
@@ -87,7 +87,7 @@ final class SessionListing {
         return counts;
     }
 
-    /** Returns the next wanted sessions in the order of their client ids. The page may be short without being the last. */
+    /** Returns the next page of matching sessions, ordered by client id. A short page is not necessarily the last. */
     Page<MqttSession> sessions(String prefix, Predicate<MqttSession> isWanted, Page.Request request) {
         List<MqttSession> found = new ArrayList<>();
         String last = scan(this::from, prefix, request, (id, session) -> isWanted.test(session) && found.add(session));
@@ -113,7 +113,9 @@ final class SessionListing {
         return new PagedMap.Slice<>(found, next);
     }
 
-    /** Returns the next wanted topics with a retained message. The page may be short without being the last. */
+    /**
+     * Returns the next page of matching topics that have a retained message. A short page is not necessarily the last.
+     */
     Page<String> retained(String prefix, Predicate<String> isWanted, Page.Request request) {
         List<String> found = new ArrayList<>();
         String last = scan(

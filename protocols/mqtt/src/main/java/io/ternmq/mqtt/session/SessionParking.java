@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * subscribed until its parking is committed, so a failure loses nothing. Event loop only.
  */
 final class SessionParking {
-    /** A session with a longer backlog, or longer filters, stays on the heap. */
+    /** A session whose backlog or total filter length exceeds these limits is not parked. */
     private static final int ENTRIES_MAX = 1_000;
 
     private static final int FILTER_CHARS_MAX = 64 * 1024;
@@ -40,7 +40,10 @@ final class SessionParking {
     /** The free memory needed to resume parked sessions concurrently. */
     private static final long RESUMPTION_BYTES = 2L * 1024 * 1024;
 
-    /** The maximum number of resumptions whose first read is running, so that their memory use is still unknown. */
+    /**
+     * The maximum number of resumptions that may run their first read at once. Their memory use is unknown until that
+     * read ends.
+     */
     private static final int UNCHARGED_COUNT_MAX = 4;
 
     private static final long WAIT_MS = 5;
@@ -62,7 +65,7 @@ final class SessionParking {
     private int resumptionCount;
     private String from = "";
 
-    /** Set when nothing could be parked, until the next sweep. */
+    /** True from an attempt that parked no session until the next sweep. */
     private boolean isPaused;
 
     SessionParking(SessionContext context, MqttSessions sessions, ParkedSessions parked) {
@@ -149,8 +152,9 @@ final class SessionParking {
     }
 
     /**
-     * A parked session's newest references are selected by filter, without a permission check. Its user must therefore
-     * be allowed to receive all of them, or forbidden messages could displace allowed ones.
+     * Returns whether the session may be parked. Its user must be allowed to receive everything that its filters match:
+     * resumption selects the newest references without a permission check, so forbidden messages could displace allowed
+     * ones.
      */
     private boolean mayPark(MqttSession session, SessionQueue queue) {
         if (!session.isIdle()
@@ -158,7 +162,8 @@ final class SessionParking {
                 || queue.backlog() > ENTRIES_MAX
                 || parked.isBusy(session.clientId())
                 || session.subscribers().size() > MqttSessionStore.FIRST_PART_COUNT
-                || !context.pubSub().publisher().isLoaded()) { // Another shard may store packet ids of this session.
+                // A shard that is not loaded yet may hold QoS 2 packet ids of this session.
+                || !context.pubSub().publisher().isLoaded()) {
             return false;
         }
         Principal user = session.principal();
@@ -210,9 +215,9 @@ final class SessionParking {
     }
 
     /**
-     * Completes once the client has no parked session.
+     * Resumes or ends the client's parked session, if it has one, and then completes the callback.
      *
-     * @param isKept decides whether a parked session returns to the heap or ends; may reject by throwing
+     * @param isKept returns true to resume the session and false to end it; may throw to reject the request
      */
     void unpark(String clientId, Predicate<ParkedSession> isKept, Callback<Boolean> callback) {
         ParkedSession stored;

@@ -40,7 +40,10 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private final String clientId;
     private final String topic;
 
-    /** The offset, modulo the number of packet ids, at which this queue continues the queue of a parked session. */
+    /**
+     * Added to offsets when packet ids are derived, so that messages keep their packet ids when a parked session is
+     * resumed with a new queue.
+     */
     private final int firstOffset;
 
     /**
@@ -126,14 +129,17 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         return !isStoring && !isReading && unpersistedReceipts.isEmpty();
     }
 
-    /** Returns the client's progress, without the entries before the offset, which retention has deleted. */
+    /** Skips the entries before the offset, which retention has deleted, and returns the client's progress. */
     InFlightState progressFrom(long offset) {
         flight = flight.skipTo(offset);
         readTo = flight.low();
         return flight.sentTo(Math.max(sentTo, flight.low()));
     }
 
-    /** While the session is being parked, nothing is persisted, since that would recreate its rows. */
+    /**
+     * Suspends or resumes persisting the progress. Persisting while the session is being parked would recreate its
+     * rows.
+     */
     void setFrozen(boolean newIsFrozen) {
         isFrozen = newIsFrozen;
     }

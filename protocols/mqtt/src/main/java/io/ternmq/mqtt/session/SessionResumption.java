@@ -41,13 +41,13 @@ final class SessionResumption implements Callback<Boolean> {
     private final Callback<Boolean> callback;
     private final FilterTree<MqttSessionStore.Options> filters = new FilterTree<>();
 
-    /** The deliveries that this round may not find, by location. */
+    /** The deliveries routed too recently for this round's log lookup to be sure to find them, by location. */
     private final Map<Long, MqttDelivery> recent = new LinkedHashMap<>();
 
     private final Charge recentCharge;
     private boolean isRecentComplete;
 
-    /** This round's positions; those from {@link #next} on are still to be copied. */
+    /** The log positions of the references found in this round; those from {@link #next} on are not copied yet. */
     private long[] positions = {};
 
     private int next;
@@ -70,7 +70,7 @@ final class SessionResumption implements Callback<Boolean> {
         this.fromPosition = session.position();
     }
 
-    /** @param charged runs once the first read, whose memory is unknown until then, has ended */
+    /** @param charged called when the first read has ended; only then is this resumption's memory use known */
     void start(Runnable charged) {
         onFirstRead = charged;
         session.row().subscriptions().forEach(options -> filters.add(TopicFilter.of(options.filter()), options));
@@ -85,7 +85,7 @@ final class SessionResumption implements Callback<Boolean> {
         }));
     }
 
-    /** The deliveries for the next positions of a round, by location. */
+    /** The deliveries read for {@code positions} up to index {@code end}, keyed by message location. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Portion(long[] positions, int end, Map<Long, MqttDelivery> deliveries) {}
 
@@ -133,7 +133,8 @@ final class SessionResumption implements Callback<Boolean> {
             finish(batch);
             return;
         }
-        batch.createQueue(session.row().queue()); // An empty batch would not wait for the pending references.
+        // Keeps the batch non-empty, because storing an empty batch would not wait for the pending references.
+        batch.createQueue(session.row().queue());
         state.store(batch, after(stored -> {
             long[] all = positions;
             int begin = next;
@@ -153,7 +154,7 @@ final class SessionResumption implements Callback<Boolean> {
         }
     }
 
-    /** Receives references that are not known to be stored, possibly more than once. */
+    /** Collects a reference whose storage is not confirmed yet. The same reference may be passed more than once. */
     void onRouted(ParkedReference reference) {
         if (!isRecentComplete) {
             return;

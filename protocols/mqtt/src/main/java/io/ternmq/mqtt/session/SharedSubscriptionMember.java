@@ -170,7 +170,8 @@ final class SharedSubscriptionMember implements Callback<Received> {
             MessageRecord record = leased.view();
             ApplicationMessage message = ApplicationMessage.at(
                     record, MessageLocation.of(leased.lease().shard(), record.position()), pubSub.mapping());
-            if (!shared.filter().matches(message.topic())) { // The stored MQTT topic does not match.
+            // The group gets the whole broker topic, so acknowledge and skip messages that the filter does not match.
+            if (!shared.filter().matches(message.topic())) {
                 new HeldLease(leased.lease()).settle(true);
                 continue;
             }
@@ -252,7 +253,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
         public void onRejected(RejectedException rejection) {
             switch (rejection.errorCode().kind()) {
                 case BUSY, READ_ONLY, UNAVAILABLE -> pubSub.later(RETRY_MS, this::send);
-                default -> {} // The lease has ended with its topic or group.
+                default -> {} // The lease no longer exists, because its topic or group is gone.
             }
         }
 

@@ -43,7 +43,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private final Supplier<ParkedSessions> parked;
     private long referenceBytes;
 
-    /** @param parked is not called before the first message */
+    /** @param parked supplies the parked sessions; not called until the first message is routed */
     SubscriptionRouter(SessionContext context, Subscriptions subscriptions, Supplier<ParkedSessions> parked) {
         this.parked = parked;
         this.pubSub = context.pubSub();
@@ -92,7 +92,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         Map<MqttSession, SubscriptionMatch> matches = Map.of();
         while (at < messages.size() && bytes < TURN_BYTES_MAX && newReferenceBytes < REFERENCES_BYTES_MAX) {
             int topicId = topicIds[at];
-            // Subscriptions do not change during a turn, and an outbox checks permissions again.
+            // The previous message's matches can be reused: subscriptions do not change during this loop, and the
+            // outbox checks permissions again.
             boolean needsMatching = at == begin || !isLikePrevious(messages, at);
             ApplicationMessage message = messages.get(at++);
             matches = needsMatching ? matches(message) : matches;

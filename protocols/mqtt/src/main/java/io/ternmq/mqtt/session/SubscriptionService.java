@@ -251,7 +251,10 @@ public final class SubscriptionService {
                             }));
         }
 
-        /** Adds references to the next retained messages to the batch; only a few while memory is short. */
+        /**
+         * Adds the next matching retained messages to the session's queue, as part of the batch. Adds only one if
+         * memory is short.
+         */
         private void addReferences(AtomicBatch batch, Map<MqttDelivery, LongSupplier> references) {
             String queue = Objects.requireNonNull(session.queue()).topic();
             int countMax = context.account()

@@ -44,7 +44,7 @@ final class TopicIds {
             return false;
         }
         if (id > current && id != UNTRACKED && mapping.hasRules()) {
-            return true; // The id is newer than the first level's topic, so it came from a mapping rule.
+            return true; // An id above that of the first level's topic belongs to a topic that a mapping rule selected.
         }
         if (current == TopicDirectory.NO_ID) {
             return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);

@@ -63,7 +63,7 @@ public final class AdminExchanges {
         updateServer(exchange, server -> request.accept(server.shard(admin.brokerName())));
     }
 
-    /** Like {@link #updateServer}, for a change whose result the client does not get. */
+    /** Like {@link #updateServer}, for a request that returns a result. The result is discarded. */
     void change(Exchange exchange, Function<ServerAdmin, ?> request) {
         onServer(exchange, request, result -> exchange.succeed());
     }

@@ -144,7 +144,10 @@ public final class ConsumerRequests {
         }
     }
 
-    /** Returns, for the message's topic, the completion that writes the audit entry before the response. */
+    /**
+     * Returns a function that creates the completion for a given topic. The completion writes the audit entry, then
+     * responds.
+     */
     private Function<String, Completion> audited(
             Exchange exchange, String group, @Nullable String clientId, @Nullable String messageId) {
         Principal operator = exchange.connection().principal(); // the next request may have another principal

@@ -72,7 +72,10 @@ public final class MessageRequests {
                 reason -> exchange.respond(ResponseCode.SYSTEM_ERROR, reason));
     }
 
-    /** Passes the record at the position to {@code next}, which must release it, or the error message to {@code missing}. */
+    /**
+     * Reads the record at a log position and passes it to {@code next}, which must release it. If there is no record,
+     * passes an error message to {@code missing}.
+     */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next, Consumer<String> missing) {
         readRecords(exchange, (shard, records) -> shard.read(position, records) ? 1L : 0L, (record, found) -> {
             if (found > 0) {

@@ -88,7 +88,10 @@ public final class NonStandardJson {
         return c == '}' || c == ']';
     }
 
-    /** Returns the first body, with the elements of all bodies in the given object or array. */
+    /**
+     * Merges JSON bodies: returns the first body, with its object or array {@code field} holding the elements from all
+     * bodies.
+     */
     public static String join(List<String> bodies, String field) {
         String elements = bodies.stream()
                 .map(body -> Objects.requireNonNullElse(extract(body, field), "{}"))

@@ -42,8 +42,9 @@ final class GoAwayHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns whether the request is from a client that reconnects after {@code GO_AWAY}. TernMQ's client does not. It
-     * reports the same language and version, but uses JSON headers only for request codes of its own.
+     * Returns whether the request comes from RocketMQ's Java client in a version that reconnects after {@code GO_AWAY}.
+     * TernMQ's client, which does not reconnect, reports the same language and version. It is told apart by using JSON
+     * headers only for TernMQ's own request codes.
      */
     static boolean isFollowedBy(RemotingFrame request) {
         return request.version() > RemotingVersion.V5_3_1
@@ -52,7 +53,10 @@ final class GoAwayHandler extends ChannelInboundHandlerAdapter {
                 && request.code() <= Short.MAX_VALUE;
     }
 
-    /** Ends the long polls, and keeps the connection open a little longer unless a request has got no response. */
+    /**
+     * Ends the long polls and schedules the close. The close comes sooner if a request was dropped or the client does
+     * not support {@code GO_AWAY}.
+     */
     void linger(Channel channel, List<Exchange> polls) {
         polls.forEach(poll -> turnAway(channel, poll.opaque()));
         isLingering = true;

@@ -133,7 +133,7 @@ public final class LoopContext {
         }
     }
 
-    /** A loop without connections is not woken. */
+    /** Schedules the next sweep only if there are connections, so that an idle loop is not woken. */
     private void scheduleSweep() {
         if (!isSweepScheduled && !isClosing && !connections.isEmpty()) {
             isSweepScheduled = true;

@@ -84,7 +84,7 @@ public final class RemotingConnection implements Caller {
 
     private @Nullable Future<?> sendPause;
 
-    /** The requests without a response that may become long polls. */
+    /** The in-flight requests that are, or may become, long polls. */
     private final Set<Exchange> polls = new HashSet<>();
 
     private @Nullable GoAwayHandler goAway;
@@ -135,7 +135,7 @@ public final class RemotingConnection implements Caller {
         return origin == null ? "" : origin.follower();
     }
 
-    /** Returns the number of shards whose queues the client sees {@linkplain ShardAddressing merged}, or 0. */
+    /** Returns the shard count if this client sees {@linkplain ShardAddressing merged queues}, or else 0. */
     public int mergedShardCount() {
         return origin != null && hasMergedQueues ? origin.shardCount() : 0;
     }
@@ -390,7 +390,10 @@ public final class RemotingConnection implements Caller {
         followsGoAway = follows;
     }
 
-    /** A gateway opens a new tunnel by itself when this one closes. */
+    /**
+     * Returns whether to send {@code GO_AWAY} to this client. False for a gateway's tunnel, which the gateway reopens
+     * by itself.
+     */
     boolean followsGoAway() {
         return followsGoAway && origin == null;
     }

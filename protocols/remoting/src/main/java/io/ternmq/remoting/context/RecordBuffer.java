@@ -39,7 +39,7 @@ public final class RecordBuffer implements RecordSink {
         this(connection, bytesExpected, compact, BYTES_MAX);
     }
 
-    /** @param bytesMax replaces {@link #BYTES_MAX} */
+    /** @param bytesMax the maximum response size, instead of {@link #BYTES_MAX} */
     public RecordBuffer(
             RemotingConnection connection, int bytesExpected, @Nullable CompactRecords compact, int bytesMax) {
         this.bytesMax = bytesMax;
@@ -72,7 +72,7 @@ public final class RecordBuffer implements RecordSink {
         return savedBytes;
     }
 
-    /** Like {@link #accept}, for a record that is neither shortened nor a reference for others. */
+    /** Like {@link #accept}, but writes the record in full, and later records are not compacted against it. */
     public boolean acceptInFull(DirectBuffer buffer, int index, int length, long offset) {
         if (compact == null) {
             return accept(buffer, index, length, offset);
@@ -95,8 +95,8 @@ public final class RecordBuffer implements RecordSink {
     }
 
     /**
-     * Like {@link #buffer}, after the last record. Frees most of an overestimate, because only the readable bytes count
-     * towards the limit on unread responses.
+     * Returns the buffer after the last record has been added. Shrinks a buffer that is much too large, because unused
+     * capacity does not count towards the limit on unread responses.
      */
     public ByteBuf finish() {
         return Math.max(end, INITIAL_BYTES_MIN) < bytes.capacity() * USED_SHARE_MIN ? buffer().capacity(end) : buffer();

@@ -62,8 +62,8 @@ final class FanOut {
     }
 
     /**
-     * Admin requests fail if a shard is missing. Clients continue with the other shards, and repeat heartbeats and
-     * locks.
+     * Returns whether one shard's error response may be ignored in the merge. An unavailable shard fails an admin
+     * request, but not a heartbeat or lock request, which clients repeat anyway.
      */
     private static boolean isTolerated(int request, int response) {
         if (isAdminOfAllShards(request)) {

@@ -166,7 +166,8 @@ final class GatewaySession {
             remove(request.opaque);
             pending.put(request.opaque, request);
         }
-        // The tunnels share the frame, but each may be the last to send it.
+        // The tunnels share one copy of the frame, but each is charged in full, because any of them may be the last to
+        // release it.
         int bytes = frame.bytes().readableBytes();
         if (!port.admission().admitRequest((long) (bytes + REQUEST_BYTES) * (end - first))) {
             if (!frame.isOneway()) {
@@ -176,7 +177,8 @@ final class GatewaySession {
         }
         for (int i = first; i < end; i++) {
             tunnel(i).write(frame.bytes().retainedDuplicate(), bytes + REQUEST_BYTES);
-            // Waiting for an election would make the client time out on the available shards too.
+            // A non-admin request to all shards skips the unavailable ones. Waiting for their election would make the
+            // whole request time out.
             request.shards.set(
                     i,
                     !isForAll
@@ -270,7 +272,9 @@ final class GatewaySession {
 
     private void onResponse(int shard, int opaque, GatewayFrame response) {
         if (opaque == heartbeatOpaque && response.code() == ResponseCode.NO_PERMISSION) {
-            forgetHeartbeat(); // Otherwise a few clients without a login could hold the memory of all connections.
+            // Drops the rejected heartbeat; otherwise a few unauthenticated clients could use up the memory shared by
+            // all connections.
+            forgetHeartbeat();
         }
         Pending request = pending.get(opaque);
         if (request == null || !request.shards.get(shard)) {
@@ -339,7 +343,7 @@ final class GatewaySession {
         }
     }
 
-    /** Returns whether an error response is right even if the shard has executed the request. */
+    /** Returns whether the request is safe to repeat, so that it may be failed even if the shard has executed it. */
     private static boolean isRepeatable(int code) {
         return switch (code) {
             case RequestCode.PULL_MESSAGE,

@@ -72,7 +72,7 @@ final class LocatedPulls {
             pull.next.accept(pull.response.withBody(records));
             return;
         }
-        // The client repeats the pull, at the same offset and at the leader.
+        // The local read failed, so make the client repeat the pull at the leader, from the same offset.
         records.release();
         fields.put("nextBeginOffset", offset);
         fields.put(PullRedirect.BROKER_ID, "0");

@@ -53,7 +53,7 @@ final class RequestRouter {
         return switch (request.code()) {
             case RequestCode.HEART_BEAT, RequestCode.UNREGISTER_CLIENT -> ALL_SHARDS;
             case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
-            // Requests and replies always use the first shard, regardless of the reply's route.
+            // Request-reply messaging always uses shard 0, regardless of the reply's route.
             case RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 -> 0;
             case RequestCode.CHECK_CLIENT_CONFIG -> anyAvailable();
             case RequestCode.BATCH_ACK_MESSAGE -> named(BatchAcknowledgeBody.brokerName(request.body()));
@@ -104,7 +104,10 @@ final class RequestRouter {
         return FanOut.isAdminOfAllShards(request.code()) ? ALL_SHARDS : 0;
     }
 
-    /** TernMQ's client names the broker of a lease change only in the receipt handle. */
+    /**
+     * Returns the broker name in the request, or null. For a lease change, TernMQ's client sends it only in the receipt
+     * handle.
+     */
     private static @Nullable String brokerName(RemotingFrame request) {
         String named = request.get(ShardAddressing.hasShortNames(request) ? "n" : "bname");
         if (named != null || request.code() != RequestCode.CHANGE_MESSAGE_INVISIBLETIME) {
@@ -133,7 +136,10 @@ final class RequestRouter {
         };
     }
 
-    /** Only the first shard creates topics, so it gets the sends that would create one. */
+    /**
+     * Returns the shard of a merged queue. A send goes to shard 0 instead if that shard lacks the topic, because only
+     * shard 0 creates topics.
+     */
     private int ofMergedQueue(RemotingFrame request, int queueId) {
         int shard = queueId % dialer.shardCount();
         boolean isSend = request.code() == RequestCode.SEND_MESSAGE

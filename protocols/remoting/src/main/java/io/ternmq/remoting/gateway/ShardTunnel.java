@@ -41,7 +41,8 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
         channel.config().setAllocator(client.alloc());
         channel.pipeline().addLast(new RemotingFrameDecoder(RESPONSES), this);
         client.eventLoop().register(channel);
-        // In a task of its own, because it may fail at once, before the session knows this tunnel.
+        // Connect in a separate task, because an immediate failure would be reported before the session has registered
+        // this tunnel.
         client.eventLoop()
                 .execute(() -> channel.connect(client.localAddress()).addListener(connected -> {
                     if (!connected.isSuccess()) {

@@ -49,9 +49,9 @@ public final class PopHandler implements RemotingHandler {
                 .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
                 .ordered(request.getBoolean("order", false))
                 .lane(lane, exchange.connection().remoteAddress());
-        // An extension for our own client, which needs no list of offsets and may ask for more.
+        // Sent only by TernMQ's client, which needs no list of offsets and may ask for more messages.
         boolean isBulk = request.getBoolean("bulk", false);
-        // Behind an external address, the gateway rewrites each record, so it needs them in full.
+        // No compact records via the external address, because the gateway must rewrite each full record.
         boolean isCompact = request.getBoolean(CompactRecords.FIELD, false)
                 && exchange.connection().externalAddress() == null;
         exchange.session()

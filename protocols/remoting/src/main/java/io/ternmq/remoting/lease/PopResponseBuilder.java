@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a POP response. Records are sent as stored, except that the redelivery count is updated and retry topic
- * messages are rewritten. Our own client gets the others in the short form.
+ * messages are rewritten. TernMQ's client may get the remaining records in compact form.
  */
 final class PopResponseBuilder implements ReceiveCollector {
     /** A placeholder for the id of RocketMQ's internal revive queue. */
@@ -34,7 +34,7 @@ final class PopResponseBuilder implements ReceiveCollector {
     private @Nullable PopOffsetFields offsetFields;
     private long popTimeMs;
 
-    /** The size of the records in full, which is what rate limits and statistics count. */
+    /** The total size of the records before they are compacted. Rate limits and statistics use this size. */
     private long recordBytes;
 
     PopResponseBuilder(Exchange exchange, Receive pop, String brokerName, boolean isBulk, boolean isCompact) {
@@ -53,7 +53,8 @@ final class PopResponseBuilder implements ReceiveCollector {
     @Override
     public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
         discard();
-        // All leased records must fit, because newer messages could overtake those that are released.
+        // All leased records must fit in the response. Any left out would be released, and newer messages could
+        // overtake them.
         int bytesMax = Math.max(bytesExpected, RecordBuffer.BYTES_MAX);
         RecordBuffer buffer = new RecordBuffer(
                 exchange.connection(), bytesExpected, isCompact ? new CompactRecords() : null, bytesMax);
@@ -113,7 +114,7 @@ final class PopResponseBuilder implements ReceiveCollector {
         }
     }
 
-    /** Clients require the first four fields in every response. */
+    /** Sends the response. Clients require popTime, invisibleTime, reviveQid and restNum even if it has no messages. */
     @Override
     public void onSuccess(ReceiveOutcome end) {
         RemotingFrameEncoder response = exchange.begin(code(end.kind()), null)

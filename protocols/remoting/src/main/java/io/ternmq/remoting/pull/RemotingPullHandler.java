@@ -26,7 +26,7 @@ public final class RemotingPullHandler implements RemotingHandler {
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         PullRequest pull = PullRequest.read(request, names);
-        // Behind an external address, the gateway rewrites each record, so it needs them in full.
+        // No compact records via the external address, because the gateway must rewrite each full record.
         boolean isCompact = "true".equals(request.get(CompactRecords.FIELD))
                 && exchange.connection().externalAddress() == null;
         subscriptions.find(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Handles route lookups and topic listings. */
 public final class RouteRequests {
 
-    /** Ends the second, write-only broker name of a shard. */
+    /** The suffix of a shard's second, write-only broker name. */
     public static final String PROXY_SUFFIX = "-2";
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
@@ -38,7 +38,8 @@ public final class RouteRequests {
             exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker(exchange)))
                     .with(
                             "queueDatas",
-                            List.of(placeholderQueues(exchange)))); // The same route whether or not the topic exists.
+                            // A placeholder route, which does not reveal whether the topic exists.
+                            List.of(placeholderQueues(exchange))));
             return;
         }
         routes.whenReplicated(topic, exchange.connection(), () -> route(exchange, topic));

@@ -21,7 +21,7 @@ public final class RemotingEndTransactionHandler implements RemotingHandler {
             return;
         }
         if (!isDecided && !request.getBoolean("working", false)) {
-            exchange.succeed(); // A transaction check will follow.
+            exchange.succeed(); // The outcome is still unknown; a transaction check will follow.
             return;
         }
         long position = request.getLong("commitLogOffset");

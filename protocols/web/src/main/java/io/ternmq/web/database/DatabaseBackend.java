@@ -115,7 +115,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                 () -> AdminGuard.failedLogins(accounts.authentication()).forEach(services.audit()::append));
     }
 
-    /** Returns a random secret that the first server stores for all. */
+    /** Returns a secret shared by all servers. The first server to ask for it generates and stores it. */
     private static String sharedSecret(SharedState state, String name) {
         return state.update("http", name, key -> key.or(() -> Optional.of(ServerToken.randomText())))
                 .orElseThrow();
@@ -128,13 +128,13 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                         task.run();
                     } catch (RejectedException
                             | AdminException
-                            | TernMQException unreachable) { // readiness and health report it
+                            | TernMQException unreachable) { // reported by the readiness and health checks
                         LOG.debug("A background task failed, retrying: {}", unreachable.getMessage());
                     } catch (RuntimeException failure) {
                         LOG.error("A background task failed, retrying", failure);
                     }
                 },
-                0, // new dead letters are counted from this first sample
+                0, // no initial delay: the first run sets the baseline for counting new dead letters
                 pauseMs,
                 TimeUnit.MILLISECONDS);
     }

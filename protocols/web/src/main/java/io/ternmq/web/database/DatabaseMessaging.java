@@ -173,7 +173,8 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                             break;
                         }
                         LeasedMessage lease = left.remove();
-                        if (lease.message().attempt() > group.attempts()) { // its last lease has expired
+                        // Dead-letter the message if the lease of its final attempt has expired.
+                        if (lease.message().attempt() > group.attempts()) {
                             var unused = member.deadLetter(lease, "");
                         } else {
                             String text = texts.format(leases.detach(lease));

@@ -128,7 +128,8 @@ final class DatabaseSettings implements SettingStore {
             JSON.readValue(json, new TypeReference<Map<String, String>>() {})
                     .forEach((name, value) -> values.put(key(name), value));
             return values;
-        } catch (JsonProcessingException corrupt) { // never taken for "no users", which would admit everybody
+        } catch (JsonProcessingException corrupt) {
+            // Fail rather than treat corrupt data as "no users", which would admit everybody.
             throw new RejectedException(
                     ErrorCode.FAILED,
                     "entry " + SPACE + "/" + ACCOUNTS

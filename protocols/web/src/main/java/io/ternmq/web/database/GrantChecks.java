@@ -103,7 +103,10 @@ final class GrantChecks {
         return first instanceof MessageQuery query ? query.topic() : (String) Objects.requireNonNull(first);
     }
 
-    /** Pages through the visible items by name, because the database's cursors could reveal other names. */
+    /**
+     * Returns a page of the items that the user may view. It pages by name, because the database's cursors could reveal
+     * the names of hidden items.
+     */
     @SuppressWarnings("unchecked") // the caller knows the operation's result
     private static <T> Page<T> visible(AdminCall call, AdminAreas target, Predicate<T> mayView) {
         List<T> all = Page.all(page -> (Page<T>) Objects.requireNonNull(new AdminCall(

@@ -22,8 +22,9 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's memberships in groups, on behalf of HTTP consumers. It joins with a group's first receive and leaves
- * soon after the last, so that its partitions go to the servers and applications that still consume. Thread-safe.
+ * The consumer group memberships that this server holds on behalf of HTTP consumers. The server joins a group on the
+ * first receive, and leaves soon after the last one so that its partitions go to members that still consume.
+ * Thread-safe.
  */
 final class HttpMembers implements AutoCloseable {
 
@@ -127,8 +128,8 @@ final class HttpMembers implements AutoCloseable {
     }
 
     /**
-     * Applies other servers' settlements, charges prefetched messages to the budget, and leaves idle groups. Does not
-     * block.
+     * Applies the acknowledgements made on other servers, charges prefetched messages to the memory budget, and leaves
+     * groups that are idle. Does not block.
      */
     synchronized void maintain() {
         Map.copyOf(joined).forEach((key, membership) -> {

@@ -31,7 +31,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 @Import({NamedConnections.class, ListenerConfiguration.class, ObservationConfiguration.class})
 public final class TernMQAutoConfiguration {
 
-    /** The name of this bean, which is the factory bean of named connections. */
+    /** The bean name of this class, which is the factory bean for named connections. */
     static final String NAME = "ternMQAutoConfiguration";
 
     private static final int VIRTUAL_THREADS_SINCE = 21;

@@ -86,7 +86,7 @@ final class BodyReaders {
 
     private Object simpleValue(ReceivedMessage message, Class<?> target) {
         String text = message.text();
-        if (text.startsWith("\"")) { // JSON quotes enums and dates
+        if (text.startsWith("\"")) { // a JSON string, as written for enums and dates
             return message.as(target);
         }
         try {

@@ -61,7 +61,10 @@ public final class TernListenerContainer {
         }
     }
 
-    /** Repeats a failed start, unless the listener has been started or stopped since. Returns whether it did. */
+    /**
+     * Repeats a failed start, unless the listener has been started or stopped since. Returns true if this call started
+     * the listener.
+     */
     synchronized boolean retryStart() {
         if (!startPending) {
             return false;

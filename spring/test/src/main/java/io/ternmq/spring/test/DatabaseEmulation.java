@@ -24,7 +24,9 @@ final class DatabaseEmulation {
     private final List<BodyConverter> converters;
     private final Map<ReceivedMessage, String> groups = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** By group and message id: completes with true if the transaction that claimed the message commits. */
+    /**
+     * The claims, keyed by group and message id. Each future completes with true if the claiming transaction commits.
+     */
     private final Map<List<String>, CompletableFuture<Boolean>> claims = new ConcurrentHashMap<>();
 
     DatabaseEmulation(List<BodyConverter> converters) {
@@ -76,7 +78,7 @@ final class DatabaseEmulation {
     @FunctionalInterface
     private interface Interception {
 
-        /** Returns the result of a call, or null to pass the call on. */
+        /** Returns the emulated result of a method call, or null to delegate the call to the underlying object. */
         @Nullable
         Object call(String name, Object[] arguments);
     }

@@ -24,8 +24,8 @@ public final class SkippedTests {
     private SkippedTests() {}
 
     /**
-     * @param args the checkout; the start of the build; {@code skipped} if the Spring Boot modules were left out; and
-     *     whether the build is a quick one
+     * @param args the checkout directory, the build's start time, {@code skipped} if the Spring Boot modules were left
+     *     out, and whether this is a quick build
      */
     public static void main(String[] args) throws IOException {
         List<String> lines = new ArrayList<>(describe(Path.of(args[0]), Instant.parse(args[1])));
