@@ -141,7 +141,6 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
         // kept short, because the retry cache holds batches in memory
-        RaftServerConfigKeys.RetryCache.setExpiryTime(
-                properties, TimeDuration.valueOf(2_000, MS));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2_000, MS));
     }
 }

@@ -101,8 +101,7 @@ public final class ReplicaReads {
                 log == null || isSuspended ? 0 : log.committedPosition(),
                 unreportedCounts.getAndSet(shard, 0));
         // The result is ignored: if this offer is lost, the next one replaces it.
-        var unused =
-                node.callAsync(handle, node.internalCaller(), new OfferReads(offer));
+        var unused = node.callAsync(handle, node.internalCaller(), new OfferReads(offer));
     }
 
     private @Nullable CommitLog followerLog(int shard) {

@@ -159,8 +159,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
             attempt++;
             attemptNanos = plan.observesAttempts() ? engine.nanoTime() : 0;
             dispatch.to(partition, this);
-        } catch (RuntimeException
-                | Error e) { // a selector that throws must not block the sends queued behind this one
+        } catch (RuntimeException | Error e) { // a selector that throws must not block the sends queued behind this one
             onComplete(null, e);
         }
     }
