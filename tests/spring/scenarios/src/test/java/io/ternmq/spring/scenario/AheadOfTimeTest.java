@@ -8,6 +8,7 @@ import io.ternmq.spring.TernListener;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
 import io.ternmq.spring.boot.json.JsonAutoConfiguration;
+import io.ternmq.spring.listener.TernListenerRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +134,8 @@ class AheadOfTimeTest {
             application.getBean(TernTemplate.class).send("orders", new Order("1", 2));
             assertThat(application.getBean(Application.class).heard.poll(20, TimeUnit.SECONDS))
                     .isEqualTo(new Order("1", 2));
+            // The agent records the listener's call only after it has returned.
+            application.getBean(TernListenerRegistry.class).stop();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
