@@ -271,8 +271,8 @@ public interface Admin {
 
     /**
      * Backs up the queue while it runs, and waits until the backup is complete. The server, or the embedded queue,
-     * writes it to the destination in its setting {@code backup.destination}. If it is writing one already, this method
-     * waits for that one. Needs the administrator role.
+     * writes it to the destination in its setting {@code backup.destination}. If a backup is already running, this
+     * method waits for that backup. Needs the administrator role.
      *
      * @return the backup
      * @throws InvalidRequestException if no destination is set

@@ -150,7 +150,10 @@ public final class AllocationStrategies {
         return next != null ? next.getValue() : ring.firstEntry().getValue();
     }
 
-    /** Must match the string that RocketMQ's clients hash, so that all members compute the same assignment. */
+    /**
+     * Returns the string to hash for a partition. RocketMQ's clients must hash the same string, so that all members
+     * compute the same assignment.
+     */
     private static String hashedName(Partition partition) {
         return "MessageQueue [topic=" + partition.topic() + ", brokerName=" + partition.broker() + ", queueId="
                 + partition.id() + "]";

@@ -142,8 +142,8 @@ public interface ConsumerBuilder {
     ConsumerBuilder invisible(Duration duration);
 
     /**
-     * Joins a canary lane, so that this consumer receives only the messages sent to that lane. For an existing topic,
-     * this applies to messages sent after {@link #start} returns.
+     * Joins a canary lane, so that this consumer receives only the messages sent to that lane. If the topic already
+     * exists, the lane takes effect for messages sent after {@link #start} returns.
      *
      * @param lane a non-empty lane name
      * @return this builder

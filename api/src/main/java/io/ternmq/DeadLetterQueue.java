@@ -5,9 +5,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The dead letters of a consumer group. Thread-safe; fails as {@link Admin} describes.
+ * The dead letters of a consumer group. Thread-safe; throws the same exceptions as {@link Admin}.
  *
- * <p>An {@code id} is a {@link DeadLetter#handle}, or a message id, which stands for its newest dead letter.
+ * <p>An {@code id} is a {@link DeadLetter#handle}, or a message id. A message id selects the newest dead letter with
+ * that id.
  */
 public interface DeadLetterQueue {
 
@@ -37,7 +38,7 @@ public interface DeadLetterQueue {
     /**
      * Delivers a dead letter again to this group only, with a fresh attempt count, and marks it as resolved.
      *
-     * @param id a handle or a message id; a resolved dead letter is delivered once more
+     * @param id a handle or a message id; the dead letter is delivered even if it is already resolved
      * @throws InvalidRequestException if the dead letter or its topic does not exist
      */
     default void retry(String id) {

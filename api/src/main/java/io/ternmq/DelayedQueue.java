@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The delayed messages of a topic that are not due yet. Thread-safe; fails as {@link Admin} describes. */
+/** The delayed messages of a topic that are not due yet. Thread-safe; throws the same exceptions as {@link Admin}. */
 public interface DelayedQueue {
 
     /**
@@ -13,14 +13,14 @@ public interface DelayedQueue {
      * @param message the message; its partition and offset are not final
      * @param truncated whether the body is cut off, which happens beyond 4 KiB
      * @param deliverAt when it is due
-     * @param handle identifies it until it is moved; empty if a RocketMQ client sent it with a delay level, in which
-     *     case it can be neither moved nor cancelled
+     * @param handle identifies the message until it is rescheduled. Empty if a RocketMQ client sent the message with a
+     *     delay level; such a message can be neither rescheduled nor cancelled
      */
     record Entry(ReceivedMessage message, boolean truncated, Instant deliverAt, String handle) {}
 
     /**
-     * Lists the messages that are due next. A server or embedded queue examines at most 50,000 delayed messages of all
-     * topics for this.
+     * Lists the messages that are due next. A server or embedded queue scans at most 50,000 delayed messages, counted
+     * over all topics.
      *
      * @param countMax 1 to 1,000
      * @return the entries in the order of delivery
@@ -29,7 +29,7 @@ public interface DelayedQueue {
     List<Entry> next(int countMax);
 
     /**
-     * Looks up a message, within the same limit as {@link #next}.
+     * Looks up a delayed message. Scans at most as many messages as {@link #next} does.
      *
      * @param id the id from the send receipt
      * @return the entry; empty if the message is not waiting

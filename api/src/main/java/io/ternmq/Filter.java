@@ -41,8 +41,8 @@ public record Filter(Kind kind, String expression) {
     }
 
     /**
-     * Matches messages whose properties satisfy a condition. A property compared with an integer literal is parsed as
-     * an integer, so compare a price of {@code 19.80} with {@code 10.0}, not {@code 10}.
+     * Matches messages whose properties satisfy a condition. A property that is compared with an integer literal is
+     * parsed as an integer. For a decimal property, therefore write {@code price > 10.0}, not {@code price > 10}.
      *
      * @param condition a condition such as {@code price > 5 AND region = 'eu'}
      * @return the filter

@@ -13,9 +13,8 @@ import java.util.Map;
  *     {@link ConsumerBuilder#ordered}
  * @param attempts the total number of attempts before a message is dead-lettered, unless the consumer's {@link Retry}
  *     sets a number
- * @param retryDelays the back-off before the second attempt, the third and so on, for consumers that have no
- *     {@link Retry} because they do not use this API; the last delay repeats; empty to use the delays of
- *     {@link Retry#classic}
+ * @param retryDelays the back-off before the second attempt, the third and so on. The last delay repeats. Empty selects
+ *     the delays of {@link Retry#classic}. Consumers of this API use their own {@link Retry} instead
  * @param attributes further settings by name
  */
 public record GroupSettings(

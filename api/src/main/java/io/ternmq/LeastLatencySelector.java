@@ -25,7 +25,7 @@ final class LeastLatencySelector implements QueueSelector {
     /** Latency samples expire after this time. */
     private static final long EXPIRY_MS = TimeUnit.SECONDS.toMillis(10);
 
-    /** Higher than the cost of any broker that is not avoided. */
+    /** The cost of a broker that is being avoided. Every other broker costs less. */
     private static final long AVOIDED_COST = Long.SIZE;
 
     private static final int BROKERS_MAX = 1_024;

@@ -19,8 +19,8 @@ public record Partition(String topic, String broker, int id) implements Comparab
         return byBroker != 0 ? byBroker : Integer.compare(id, other.id);
     }
 
-    // equals and hashCode are hand-written: with a record's generated ones, the JIT is slow to compile each of the
-    // clients' many map lookups.
+    // equals and hashCode are hand-written, because the JIT is slow to compile the generated versions. Clients would
+    // pay that cost at each of their many map lookups.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other

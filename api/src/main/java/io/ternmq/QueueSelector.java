@@ -15,8 +15,8 @@ public interface QueueSelector {
      * Selects a partition.
      *
      * @param message the message to send
-     * @param partitions the writable partitions, sorted and non-empty. On a retry, failed partitions are excluded if
-     *     others remain, unless the message {@linkplain #isBound is bound}
+     * @param partitions the writable partitions, sorted and non-empty. On a retry, the partitions that failed are left
+     *     out if others remain. They are not left out if {@link #isBound} is true for the message
      * @return one of the partitions
      */
     Partition select(Message message, List<Partition> partitions);

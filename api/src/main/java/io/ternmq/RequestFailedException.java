@@ -1,8 +1,7 @@
 package io.ternmq;
 
 /**
- * The handler of a request threw an exception. The request is not retried. How much of its work the handler had done is
- * unknown to the caller.
+ * The handler of a request threw an exception. The request is not retried. The handler may have done part of its work.
  */
 public final class RequestFailedException extends OutcomeUnknownException {
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public interface SendInterceptor {
 
     /**
-     * Called before a message is sent. An exception aborts the send and is reported to the interceptors that already
-     * saw the message.
+     * Called before a message is sent. If this method throws, the send is aborted, and the interceptors that ran
+     * earlier get the exception in {@link #afterSend}.
      *
      * @param message the message to send
      * @return the message to send instead, or the same message

@@ -57,8 +57,9 @@ public interface TernMQ extends Producer, AutoCloseable {
     Producer joining(Object resource);
 
     /**
-     * Makes a handler idempotent. Call it first in the transaction that applies the message's effect; it returns
-     * whether to proceed. A concurrent attempt, in any process, waits for the first transaction to end.
+     * Makes a handler idempotent. Call this method at the start of the transaction that processes the message, and
+     * process the message only if it returns true. A concurrent attempt, in any process, waits for the first
+     * transaction to end.
      * <pre>{@code
      * connection.setAutoCommit(false);
      * if (mq.once(message, connection)) {

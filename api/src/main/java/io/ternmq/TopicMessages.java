@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the stored messages of a topic without consuming them. Thread-safe; fails as {@link Admin} describes. */
+/**
+ * Reads the stored messages of a topic without consuming them. Thread-safe; throws the same exceptions as {@link
+ * Admin}.
+ */
 public interface TopicMessages {
 
     /**

@@ -87,7 +87,8 @@ public record TopicSettings(int partitions, boolean readable, boolean writable, 
     }
 
     /**
-     * Deletes the oldest messages of each partition beyond a size, consumed or not. Sets {@code retention.size}.
+     * Limits the size of each partition. Above the limit, the oldest messages are deleted, even if unconsumed. Sets
+     * {@code retention.size}.
      *
      * @param bytes 1,024 or more
      * @return a modified copy

@@ -44,7 +44,7 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     List<TokenView> tokens(@Nullable String user);
 
-    /** @param expiresAt null for never */
+    /** @param expiresAt null if the token never expires */
     @Audited(
             value = "token create",
             parameters = {"subject", "label", "expiresAt"})
@@ -56,7 +56,7 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     TokenView deleteToken(String id);
 
-    /** Whether the user may or must already exist. */
+    /** Whether a put creates a user, updates a user, or may do either. */
     enum Mode {
         CREATE,
         PUT,

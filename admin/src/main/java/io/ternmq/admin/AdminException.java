@@ -25,7 +25,7 @@ public final class AdminException extends RuntimeException {
         NOT_FOUND,
         /** Retry shortly. */
         BUSY,
-        /** Reads work; changes need an operator's intervention. */
+        /** Reads still work, but changes fail until an operator intervenes. */
         READ_ONLY,
         /** Retry later. A change may have taken effect. */
         UNAVAILABLE
@@ -49,7 +49,7 @@ public final class AdminException extends RuntimeException {
         return invalid("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
     }
 
-    /** Rejects an operation that needs a {@link Capability} which the engine lacks. */
+    /** Returns the exception for an operation that needs a {@link Capability} which the engine lacks. */
     public static AdminException unsupported(String detail) {
         return new AdminException(Kind.INVALID, "unsupported", detail);
     }

@@ -31,7 +31,7 @@ public record AdminOperation(String name, Method area, Method method) {
         return operation;
     }
 
-    /** Returns null if the operation changes nothing. */
+    /** Returns the operation's {@link Audited} annotation; null if the operation changes nothing. */
     public @Nullable Audited audited() {
         return method.getAnnotation(Audited.class);
     }

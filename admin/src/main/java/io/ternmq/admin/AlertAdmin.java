@@ -48,7 +48,7 @@ public interface AlertAdmin {
     @Audited("alert silence delete")
     Silence unsilence(String id);
 
-    /** @param subject the group, topic or schedule, or "server" */
+    /** @param subject what the alert is about: the name of a group, topic or schedule, or "server" */
     record ActiveAlert(String rule, String subject, Instant since, String text, boolean silenced) {}
 
     /**

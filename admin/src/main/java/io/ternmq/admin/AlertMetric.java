@@ -12,15 +12,21 @@ public enum AlertMetric {
     DEAD_LETTERS(0),
     /** The usage of the data disk, in percent. */
     DISK(90),
-    /** The number of corrupt ranges in the log; a read-only or stopped log exceeds any threshold. */
+    /** The number of corrupt ranges in the log. If the log is read-only or stopped, the value exceeds any threshold. */
     DAMAGE(0),
     /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
     RATE_DROP(80),
-    /** How close a group's oldest unconsumed message is to deletion, in percent of the retention time or size. */
+    /**
+     * How close retention is to deleting a message that a group has not consumed. The value is the percentage of the
+     * retention time or size that is used up.
+     */
     EXPIRING(80),
-    /** 1 if a schedule failed to send its latest message. */
+    /** The value is 1 if a schedule failed to send its latest message. */
     FAILED_SCHEDULE(0),
-    /** The age of the last backup in seconds, if there is one. A failed server backup exceeds any threshold. */
+    /**
+     * The age of the last backup in seconds, if there is one. If the server's backup has failed, the value exceeds any
+     * threshold.
+     */
     BACKUP_AGE(93_600);
 
     private final long defaultThreshold;

@@ -13,9 +13,9 @@ public @interface Audited {
     String value();
 
     /**
-     * For each parameter of the operation, in order, its name in the audit entry. The name {@code subject} marks the
-     * affected resource. The name {@code *} logs each component of a record. A parameter whose name is empty or not
-     * listed is left out of the entry.
+     * The names under which the operation's parameters appear in the audit entry, in parameter order. The name {@code
+     * subject} marks the affected resource. The name {@code *} logs each component of a record. A parameter whose name
+     * is empty or not listed is left out of the entry.
      */
     String[] parameters() default {"subject", "*"};
 }

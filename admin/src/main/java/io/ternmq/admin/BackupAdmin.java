@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Backups. The server writes only to the destination in its settings. For any other destination, the caller pins and
- * reads each shard's log and writes the backup itself. That needs the administrator role, because a log holds every
- * message and user.
+ * reads each shard's log and writes the backup itself. Reading a log needs the administrator role, because a log holds
+ * every message and user.
  */
 public interface BackupAdmin {
     /** The maximum size of one read, unless a single log entry is larger. */
     int READ_BYTES_MAX = 1024 * 1024;
 
-    /** Stands for a position or checksum where the log has no valid entry. */
+    /** Returned in place of a position or checksum if the log has no valid entry. */
     long NO_ENTRY = -1;
 
     BackupStatus status();
@@ -31,7 +31,10 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     BackupStatus stop();
 
-    /** Pins one shard's log with everything acknowledged so far. A pin that is unused for five minutes is released. */
+    /**
+     * Pins one shard's log for a backup to read. The pin covers everything acknowledged so far. A pin that is unused
+     * for five minutes is released.
+     */
     @Audited("backup read")
     @Requires(Role.ADMIN)
     PinnedLog pin();
@@ -51,7 +54,7 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     void release(long pin);
 
-    /** Records a complete backup as the last one. */
+    /** Records a finished backup as the server's most recent backup. */
     @Audited(value = "backup complete", parameters = "*")
     @Requires(Role.ADMIN)
     void complete(BackupSummary backup);
@@ -133,6 +136,6 @@ public interface BackupAdmin {
      * @param checksum the CRC-32C of the bytes
      * @param lastPosition the position of the last valid entry, or {@link #NO_ENTRY}
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared, so an array component is safe
     record Entries(byte[] bytes, int checksum, boolean corrupt, long lastPosition, long lastChecksum) {}
 }

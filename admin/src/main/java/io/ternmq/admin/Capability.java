@@ -1,13 +1,13 @@
 package io.ternmq.admin;
 
 /**
- * The features that an engine may lack. Every engine supports topics, groups, offsets, messages, dead letters and
- * health.
+ * The features that an engine (server, embedded or database) may lack. Every engine supports topics, groups, offsets,
+ * messages, dead letters and health.
  */
 public enum Capability {
     /**
-     * Support for all topic and group settings. An engine without it has no permissions, compaction, rate limits, retry
-     * delays or restrictions on broadcasting.
+     * Support for all topic and group settings. An engine without this capability has no permissions, compaction, rate
+     * limits, retry delays or restrictions on broadcasting.
      */
     SETTINGS,
     /**
@@ -28,7 +28,9 @@ public enum Capability {
     DEFINITIONS,
     HISTORY,
     METRICS,
-    /** Backups. A queue in a database lacks them, because it is backed up with its database. */
+    /**
+     * Support for backups. The database engine lacks this capability, because the database has its own backup tools.
+     */
     BACKUPS,
     MQTT,
     CLUSTER

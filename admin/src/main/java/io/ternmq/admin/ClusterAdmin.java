@@ -37,8 +37,8 @@ public interface ClusterAdmin {
     boolean offersWrites();
 
     /**
-     * With false, drains the server: its topics are no longer advertised to producers. With true, advertises the
-     * topics again. A restart also ends the draining.
+     * Sets whether the server advertises its topics to producers. Pass false to drain the server. Draining lasts until
+     * a call with true, or until a restart.
      */
     @Audited(value = "server writes", parameters = "offered")
     void offerWrites(boolean offered);

@@ -37,8 +37,8 @@ public interface DeadLetterAdmin {
     DeadLetter get(@Name String group, String id);
 
     /**
-     * Delivers a dead letter to its group again, under its original topic and with all its attempts. Returns the dead
-     * letter as it was before this call.
+     * Delivers a dead letter to its group again, under its original topic and with a fresh attempt count. Returns the
+     * dead letter as it was before this call.
      *
      * @param edit must not name a topic
      */
@@ -90,8 +90,9 @@ public interface DeadLetterAdmin {
 
     /**
      * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
-     * at least the first offset. A dead letter that has no topic to go to is not redriven, and its outcome reports the
-     * problem. The same holds for one that is already marked as redriven, so that concurrent runs do not send it twice.
+     * at least the first offset. A dead letter is skipped if it has no destination topic. It is also skipped if it is
+     * already marked as redriven, so that concurrent runs do not send it twice. In both cases its outcome reports the
+     * problem.
      *
      * @return an outcome for each offset that was attempted
      */
@@ -106,7 +107,7 @@ public interface DeadLetterAdmin {
 
     /**
      * @param count the retained dead letters
-     * @param left those neither retried nor redriven yet
+     * @param left the dead letters that have been neither retried nor redriven yet
      */
     record Summary(@Name String group, long count, long left) {
         public Summary merge(Summary other) {

@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps an admin that uses the stored form of names. Escapes every {@link Name} in arguments, and unescapes it in
- * results.
+ * Wraps an admin that expects topic and group names in their stored, percent-encoded form. Escapes every {@link Name}
+ * in arguments, and unescapes every {@link Name} in results.
  */
 public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
@@ -70,7 +70,7 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
         return new AdminCall(call.operation(), arguments);
     }
 
-    /** Returns the value itself if nothing in it changes. */
+    /** Converts the names in a value. Returns the same instance if no name changes. */
     private static @Nullable Object convert(@Nullable Object value, boolean isName, UnaryOperator<String> rule) {
         if (value instanceof String text) {
             return isName ? rule.apply(text) : text;

@@ -97,7 +97,7 @@ public interface GroupAdmin {
     record Backoff(@Nullable List<Long> delaysMs, long initialMs, long maxMs, long multiplier) {
         public static final Backoff CLASSIC = new Backoff(null, 0, 0, 0);
 
-        /** Returns the backoff whose first retry uses the first of these delays. */
+        /** Creates a backoff from the delays before the first retry, the second retry, and so on. */
         public static Backoff of(List<Long> retryDelaysMs) {
             List<Long> unused = retryDelaysMs.isEmpty() ? List.of() : Collections.nCopies(2, retryDelaysMs.get(0));
             return new Backoff(Merges.concat(unused, retryDelaysMs), 0, 0, 0);

@@ -3,7 +3,10 @@ package io.ternmq.admin;
 import java.util.Map;
 import java.util.Optional;
 
-/** Strings that tools store by namespace: RocketMQ's KV config. The server's own namespaces are rejected. */
+/**
+ * A key-value store for tools, like RocketMQ's KV config. Keys are grouped in namespaces. Access to the server's
+ * internal namespaces is rejected.
+ */
 public interface KeyValueAdmin {
     /** Returns a namespace's entries, sorted by key. */
     Map<String, String> list(String namespace);

@@ -8,7 +8,7 @@ public interface MemberAdmin {
     @Requires(Role.APPLICATION)
     List<MemberView> ofGroup(@Name String group);
 
-    /** @param group empty for all */
+    /** @param group empty to list the members of all groups */
     Page<MemberView> list(@Name String group, Page.Request page);
 
     /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */

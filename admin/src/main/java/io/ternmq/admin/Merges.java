@@ -22,7 +22,7 @@ public final class Merges {
                 .values());
     }
 
-    /** Like {@link #concat}; null only if both are null. */
+    /** Like {@link #concat}, but accepts null lists. Returns null only if both lists are null. */
     static <T> @Nullable List<T> concatNullable(@Nullable List<T> one, @Nullable List<T> other) {
         if (one == null || other == null) {
             return one == null ? other : one;

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Stored messages. An id is the producer's message id or an offset id. */
+/**
+ * Operations on stored messages. An id is either the id that the producer assigned, or the offset id, which encodes the
+ * message's log position.
+ */
 public interface MessageAdmin {
     /**
      * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still

@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between a message's keys and the text of its property {@code KEYS}, in which spaces separate them. A space
- * within a key is stored as an en space (U+2002). A percent escape would change the meaning of existing keys such as
- * URLs, whereas no valid key contains white space other than the space.
+ * Converts between a list of message keys and the property {@code KEYS}, which holds the keys separated by spaces. A
+ * space within a key is stored as an en space (U+2002). This is unambiguous, because a valid key never contains an en
+ * space. Percent-encoding is not used, because it would change the meaning of existing keys such as URLs.
  */
 public final class MessageKeys {
     public static final String EXPECTED = "a key that is not blank, with no white space but spaces";

@@ -23,7 +23,7 @@ public record MetricsSnapshot(String broker, String process, List<Family> famili
      */
     public record Sample(String suffix, @Name String labels, double value) {}
 
-    /** Formats alternating names and values as Prometheus does, each pair preceded by a comma. */
+    /** Formats alternating names and values as Prometheus labels. Each label is preceded by a comma. */
     public static String labels(String... namesAndValues) {
         StringBuilder labels = new StringBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {

@@ -1,6 +1,6 @@
 package io.ternmq.admin;
 
-/** The misfire policy for ticks that passed while nothing could be sent, such as during an outage. */
+/** A schedule's misfire policy: how to handle fire times (ticks) that were missed, for example during an outage. */
 public enum MissedTicks {
     /** Send one message, for the latest missed tick. */
     LATEST,

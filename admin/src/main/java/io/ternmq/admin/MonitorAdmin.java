@@ -36,7 +36,10 @@ public interface MonitorAdmin {
     /** Returns one snapshot for each reachable shard. */
     List<MetricsSnapshot> metrics();
 
-    /** Samples the metrics that alert rules evaluate, in shard 0. Metrics that are not requested may be left empty. */
+    /**
+     * Returns shard 0's current values of the metrics that alert rules evaluate. Metrics that are not requested may be
+     * left empty.
+     */
     Reading reading(Set<AlertMetric> metrics);
 
     enum Status {

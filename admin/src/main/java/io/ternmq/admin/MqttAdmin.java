@@ -47,7 +47,7 @@ public interface MqttAdmin {
     @Audited(value = "mqtt retained delete", parameters = "subject")
     RetainedDeletion deleteRetained(String filter, String after);
 
-    /** @param sessions connected or offline */
+    /** @param sessions the number of sessions, both connected and offline */
     record MqttCounts(long connections, long sessions, long subscriptions, long retainedMessages) {}
 
     /**
@@ -85,6 +85,6 @@ public interface MqttAdmin {
     @SuppressWarnings("ArrayRecordComponent")
     record RetainedMessage(String topic, int qos, Instant stored, int bodyBytes, byte[] body) {}
 
-    /** @param next continues the deletion; null if it is complete */
+    /** @param next the cursor to pass to the next call; null if the deletion is complete */
     record RetainedDeletion(int deleted, @Nullable String next) {}
 }

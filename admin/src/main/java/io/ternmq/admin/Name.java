@@ -6,9 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a parameter, a result or a record component that holds names of topics or groups. In a list it applies to the
- * items, in a map to the keys. Implementations use the {@linkplain NameEscaping stored form}, and {@link EscapingAdmin}
- * converts.
+ * Marks a parameter, a result or a record component that holds names of topics or groups. On a list, the annotation
+ * applies to the items; on a map, it applies to the keys. Implementations use the {@linkplain NameEscaping stored
+ * form}, and {@link EscapingAdmin} converts names to and from that form.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.PARAMETER, ElementType.METHOD, ElementType.RECORD_COMPONENT})

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * names are stored in that form. People may also use {@code .:@#+} and characters beyond ASCII, which are stored as
  * percent-encoded UTF-8: {@code order.created} is {@code order%2Ecreated}.
  *
- * <p>A percent sign is never escaped. So a stored name is also a valid spelling of itself, and both conversions are
- * idempotent.
+ * <p>A percent sign is never escaped. A stored name is therefore also accepted as input, and escaping or unescaping
+ * twice has the same result as doing so once.
  */
 public final class NameEscaping {
     private static final String PUNCTUATION = ".:@#+";
@@ -29,8 +29,8 @@ public final class NameEscaping {
     private NameEscaping() {}
 
     /**
-     * Returns the stored form of a name, a part of a name or a pattern. Invalid characters are kept, for
-     * {@link #problem} to find.
+     * Returns the stored form of a name, a part of a name or a pattern. Invalid characters are left unchanged, so that
+     * {@link #problem} can report them.
      */
     public static String escape(String name) {
         for (int i = 0; i < name.length(); i++) {
@@ -52,7 +52,7 @@ public final class NameEscaping {
             return stored;
         }
         String name = ESCAPED.matcher(stored).replaceAll(match -> Matcher.quoteReplacement(unescaped(match)));
-        return name.equals(".") || name.equals("..") ? stored : name; // a URL cannot have these as a path segment
+        return name.equals(".") || name.equals("..") ? stored : name; // not usable as URL path segments
     }
 
     private static String unescaped(MatchResult match) {
@@ -105,7 +105,10 @@ public final class NameEscaping {
         return ESCAPES.formatHex(Character.toString(c).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Invisible characters are excluded, because they would make different names look the same. */
+    /**
+     * Returns whether a character is allowed in a name and stored percent-encoded. Invisible characters are not
+     * allowed, because they would make different names look the same.
+     */
     private static boolean isEscaped(int c) {
         if (c < 0x80) {
             return PUNCTUATION.indexOf(c) >= 0;

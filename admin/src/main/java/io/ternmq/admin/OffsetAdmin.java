@@ -50,8 +50,8 @@ public interface OffsetAdmin {
     List<Given> inFlight(@Name String group, int countMax);
 
     /**
-     * Makes a group skip a poison message. The message must either be leased, or be the next message that the group
-     * would consume in the partition. The message stays in its topic.
+     * Makes a group skip a poison message. The message must be in flight (leased to a consumer), or be the group's next
+     * message in its partition. The message stays in its topic.
      */
     @Audited(
             value = "group skip",
@@ -130,8 +130,8 @@ public interface OffsetAdmin {
         /** Available for redelivery. */
         READY,
         /**
-         * The lease is about to be closed. Either the message is being dead-lettered, or its lease closes together with
-         * those of earlier messages that have the same ordering key.
+         * The message's lease is about to end. Either the message is being dead-lettered, or the lease will end
+         * together with the leases of earlier messages that have the same ordering key.
          */
         ENDING
     }

@@ -23,8 +23,8 @@ public record Reading(
     /**
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message
-     * @param retentionPercent how close the first message to expire is to deletion, in percent of its retention
-     * @param expiringTopic the topic of that message; null from an older version
+     * @param retentionPercent the percentage of the retention limit used up by the message that will expire first
+     * @param expiringTopic the topic of that message; null if the shard runs an older version
      * @param members the number of connected consumers
      */
     public record GroupLag(
@@ -53,7 +53,10 @@ public record Reading(
         }
     }
 
-    /** @param value compared with a rule's threshold; {@code Long.MAX_VALUE} if the component has failed */
+    /**
+     * @param value the number that an alert rule compares with its threshold; {@code Long.MAX_VALUE} if the monitored
+     *     component has failed
+     */
     public record State(long value, String text) {}
 
     public Reading asUnreachable() {

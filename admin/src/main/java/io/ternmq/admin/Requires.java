@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * The role that an operation needs, if it is not the default role. The default is operator for a change, and reader
- * otherwise. An operation that is open to {@link Role#APPLICATION} checks the caller's grants on the topic or group
+ * otherwise. If {@link Role#APPLICATION} is enough, the operation checks the caller's grants on the topic or group
  * concerned.
  */
 @Retention(RetentionPolicy.RUNTIME)

@@ -14,8 +14,8 @@ public interface ServerAdmin extends AdminAreas {
     AdminAreas shard(String broker);
 
     /**
-     * Returns the shards that were unreachable and are therefore missing from results that this object has returned so
-     * far.
+     * Returns the shards that were unreachable during earlier calls on this object. The results of those calls lack the
+     * data of these shards.
      */
     List<String> missingShards();
 }

@@ -3,8 +3,9 @@ package io.ternmq.admin;
 import java.util.List;
 
 /**
- * The settings of a server. A change is stored in the log and applies to every shard and node. It overrides each node's
- * configured value until it is reset. Embedded queues and databases reject these operations.
+ * The settings of a server. A change is stored in the log and applies to every shard and node. A changed value
+ * overrides each node's configured value until the setting is reset. Embedded queues and databases reject these
+ * operations.
  */
 public interface SettingAdmin {
     /** The {@linkplain SettingView#source source} of a value that was changed with {@link #set}. */
@@ -16,7 +17,7 @@ public interface SettingAdmin {
      */
     record SettingView(String key, String value, String source, String doc, String expected, boolean isLive) {}
 
-    /** Returns the settings of the metadata shard's leader, in documentation order. */
+    /** Returns the settings of the node that leads the metadata shard, in the order in which they are documented. */
     List<SettingView> list();
 
     /** Changes a setting. The other nodes of a cluster apply the change within about a second. */

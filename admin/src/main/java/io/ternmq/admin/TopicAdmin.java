@@ -107,7 +107,7 @@ public interface TopicAdmin {
      * @param readQueues the readable partitions in each shard
      * @param writeQueues the writable partitions in each shard
      * @param permission a bit mask of 4 (read), 2 (write) and 1 (inherit)
-     * @param ordered only stored and reported
+     * @param ordered has no effect; it is only stored and reported
      */
     record Settings(
             @Name String name,

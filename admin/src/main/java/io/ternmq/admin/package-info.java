@@ -1,8 +1,8 @@
 /**
  * The admin interface and its records. Start at {@link io.ternmq.admin.ServerAdmin}.
  *
- * <p>If each shard reports a part of a record, that record has a {@code merge} method that combines the parts. After a
- * component is added to such a record, the code does not compile until {@code merge} handles the component.
+ * <p>Some records combine data from several shards in a {@code merge} method. If you add a component to such a record,
+ * the compiler makes you handle it in {@code merge}.
  */
 @NullMarked
 package io.ternmq.admin;

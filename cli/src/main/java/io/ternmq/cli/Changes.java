@@ -9,7 +9,7 @@ final class Changes {
 
     private Changes() {}
 
-    /** Returns a text such as {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
+    /** Describes the differences, for example {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
     static String text(Map<String, ?> before, Map<String, ?> after) {
         List<String> changes = new ArrayList<>();
         after.forEach((name, value) -> {

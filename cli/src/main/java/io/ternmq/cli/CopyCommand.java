@@ -63,7 +63,7 @@ final class CopyCommand extends LeafCommand {
     private static final long LOG_NS = 10_000_000_000L;
 
     private static final String FILE = "file:";
-    /** Disables retention, so that opening a directory deletes no message that its application would keep. */
+    /** A retention time of 100 years, so that opening a data directory for the copy does not delete old messages. */
     private static final String KEEP_ALL = "36500d";
 
     private final ProgressLine progress;
@@ -249,7 +249,10 @@ final class CopyCommand extends LeafCommand {
         return retrying(retryDuration, copy::cutOver);
     }
 
-    /** End of input does not start the cut-over, because a background job reads end of input immediately. */
+    /**
+     * Returns whether to start the cut-over. EOF on standard input does not start it, because a background job gets EOF
+     * immediately.
+     */
     private boolean isCutOver() throws IOException {
         InputStream in = context.console().in();
         return followUntil != null ? Files.exists(followUntil) : in.available() > 0 && in.read() == '\n';

@@ -39,7 +39,7 @@ public final class DatabaseUrl {
     /** @throws UsageException if no driver is installed; the message has the command that fetches one */
     public static void requireDriver(String url) {
         try {
-            // Look up PostgreSQL's driver with a dummy URL, because it would log a malformed URL with its password. The
+            // Use a dummy URL for PostgreSQL, because its driver logs malformed URLs, including the password. The
             // engine validates the real URL.
             var unused = DriverManager.getDriver(url.startsWith(POSTGRES) ? POSTGRES + "//host/database" : url);
         } catch (SQLException missing) {

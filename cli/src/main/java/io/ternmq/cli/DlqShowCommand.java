@@ -72,7 +72,7 @@ final class DlqShowCommand extends QueueCommand {
 
         boolean redriven = letter.isRedriven();
         String origin = Objects.requireNonNullElse(letter.originTopic(), "");
-        // for a database, show the original topic instead of the dead-letter topic, as earlier releases did
+        // for a database, show the original topic instead of the dead-letter topic, for compatibility
         MessageDetails message = MessageDetails.of(
                 letter.message(),
                 server.isDatabase() && !origin.isEmpty()

@@ -20,7 +20,7 @@ final class ExportedMessage {
     /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
     static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
 
-    /** The system properties that a sender sets. The others describe an earlier delivery. */
+    /** The system properties that a sender sets. Other system properties describe an earlier delivery. */
     private static final Set<String> OF_SENDER = Set.of(
             PropertyNames.KEYS,
             PropertyNames.TAGS,

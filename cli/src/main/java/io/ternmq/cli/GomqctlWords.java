@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Translates GoMQ's word order, {@code --topic A --connect HOST:PORT pub hello}, in which options come first. */
+/**
+ * Accepts command lines written for GoMQ's command-line tool, in which the options come before the command: {@code
+ * --topic A --connect HOST:PORT pub hello}.
+ */
 final class GomqctlWords {
     private static final Set<String> OPTIONS =
             Set.of("--topic", "--connect", "--qos", "--retain", "--credentials", "--trust", "--token", "--timeout");
 
     private GomqctlWords() {}
 
-    /** Returns the arguments in TernMQ's order, or unchanged if they are not in GoMQ's. */
+    /** Converts a GoMQ-style command line (options first) to TernMQ's syntax. Returns other command lines unchanged. */
     static List<String> translate(List<String> words) {
         Map<String, String> options = new LinkedHashMap<>();
         int at = 0;
@@ -48,8 +51,8 @@ final class GomqctlWords {
         } else {
             translated.addAll(arguments);
         }
-        // Use MQTT only if the arguments need it, because it may be disabled on a server without users. GoMQ's defaults
-        // (QoS 0, not retained) do not need it.
+        // Use MQTT only if the arguments need it, because MQTT may be disabled on a server without users. GoMQ's
+        // defaults (QoS 0, not retained) do not need it.
         boolean retains = retain != null && !retain.equals("0");
         if (!command.equals("list")
                 && (retains || (qos != null && !qos.equals("0")) || (topic != null && topic.contains("/")))) {

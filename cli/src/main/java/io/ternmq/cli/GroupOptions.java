@@ -33,8 +33,8 @@ final class GroupOptions {
     private static final String CLIENT_BYTES = "limit.client-bytes-per-second";
 
     /**
-     * The number of entries at the start of a group's list of retry delays that RocketMQ's consumers never use. These
-     * entries are not displayed.
+     * RocketMQ's consumers skip this many entries at the start of the list of retry delays. The skipped entries are not
+     * displayed.
      */
     private static final int UNUSED_DELAYS = 2;
 
@@ -146,7 +146,10 @@ final class GroupOptions {
                 .toMillis();
     }
 
-    /** Returns the settings that the engine has for a group, keyed by their JSON names, which are the option names. */
+    /**
+     * Returns the group's settings that the engine supports. The keys serve both as JSON field names and as option
+     * names.
+     */
     static Map<String, Object> fields(ServerAdmin admin, String group) {
         Map<String, Object> fields = fields(admin.groups().settings(group));
         if (!Lookups.hasSettings(admin)) {

@@ -49,8 +49,8 @@ final class Lookups {
     }
 
     /**
-     * Makes a call for optional information, and returns {@code otherwise} if the call is forbidden. That happens to
-     * users who have only grants, and no role that lets them see the information.
+     * Makes a call for optional information, and returns {@code otherwise} if the call is forbidden. The call is
+     * forbidden if the user's role does not allow reading the information.
      */
     static <T> T ifPermitted(Supplier<T> call, T otherwise) {
         try {
@@ -63,7 +63,7 @@ final class Lookups {
         }
     }
 
-    /** Returns a delayed message that can be moved and cancelled. */
+    /** Looks up a pending delayed message. Throws if it is missing, or cannot be rescheduled or cancelled. */
     static TimerAdmin.TimedMessage timer(AdminAreas admin, String topic, String id) {
         TimerAdmin.TimedMessage found = admin.timers().next(topic, id, 1).messages().stream()
                 .findFirst()
@@ -76,7 +76,7 @@ final class Lookups {
         return found;
     }
 
-    /** @param broker null if there is only one shard */
+    /** Returns the given broker name, or the name of the only shard if the argument is null. */
     static String broker(ServerAdmin admin, @Nullable String broker) {
         return broker == null ? admin.shards().get(0) : broker;
     }

@@ -62,8 +62,8 @@ interface MessageBodies extends AutoCloseable {
 
         /**
          * Detects a line of UTF-16 that has no byte order mark: two or more ASCII characters, each paired with a NUL
-         * byte. In big-endian order, the last NUL is the first byte of the two-byte line feed, and stays in the line
-         * because lines are split at the LF byte.
+         * byte. A big-endian line ends with an extra NUL, because its line feed is the bytes NUL LF and lines are split
+         * at LF.
          */
         private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
 

@@ -29,8 +29,8 @@ final class PacingLimiter {
     }
 
     /**
-     * Accounts for {@code count} additional operations that were done in one batch with the last operation, by
-     * delaying the next operation one interval for each.
+     * Delays the next operation by {@code count} intervals. Call this if the last operation was a batch that included
+     * {@code count} additional operations.
      */
     void charge(int count) {
         nextNs += count * intervalNs;

@@ -141,8 +141,8 @@ final class PlainAcl {
     }
 
     /**
-     * Converts an account's topic or group permissions to grants. TernMQ's grants only add permissions, so an entry
-     * that allows less than the account's default cannot be expressed and fails the import.
+     * Converts an account's topic or group permissions to grants. The import fails if an entry allows less than the
+     * account's default, because TernMQ's grants can only add permissions.
      */
     private void grants(MappingNode account, Grant.Kind kind, String defaultName, String listName, List<Grant> grants) {
         Node defaultNode = value(account, defaultName);

@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
-/** The option {@code --yes}, and the prompt that it replaces. */
+/** The option {@code --yes}, and the confirmation prompt that is shown without it. */
 final class PurgeConfirmation {
 
     @Option(names = "--yes", description = "skip the confirmation")

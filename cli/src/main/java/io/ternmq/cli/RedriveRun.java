@@ -71,7 +71,10 @@ final class RedriveRun {
         }
     }
 
-    /** Resends a dead letter that the operator named. Unlike a batch, it does so even if it was resent before. */
+    /**
+     * Resends a dead letter that the operator named. Unlike in a batch, the dead letter is sent even if it was resent
+     * before.
+     */
     void redriveChosen(DeadLetterShard shard, DeadLetter letter) {
         if (!letter.isRedriven()) {
             redrive(shard, List.of(letter));

@@ -176,7 +176,7 @@ public final class ServerOptions {
         return DatabaseUrl.isJdbc(connect());
     }
 
-    /** Rejects an option that only a server supports, if it has a value and the queue is in a database. */
+    /** Rejects a server-only option if it is used with a database address. */
     void requireServerFor(String option, @Nullable Object value) {
         if (value != null) {
             requireServerFor(option + " " + value);
@@ -250,7 +250,7 @@ public final class ServerOptions {
         return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
     }
 
-    /** Returns the client library's registry settings, if the address needs them. */
+    /** Returns the client library's service registry settings, if the address needs them. */
     private Map<String, String> registry(CommandContext context) {
         return config.isEmpty() || !ServerAddress.isRegistry(connect())
                 ? Map.of()
@@ -283,9 +283,9 @@ public final class ServerOptions {
     }
 
     /**
-     * Asks the server for the broker address of the metadata shard's leader. A cluster without a leader
-     * does not respond. In that case, this method prints a warning and returns the address given with
-     * {@code --connect}, with the default name server port replaced by the default broker port.
+     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader does
+     * not respond. In that case, this method prints a warning and falls back to the {@code --connect} address. If that
+     * address has the default name server port, the default broker port is used instead.
      */
     public HostPort brokerAddress(CommandContext context) {
         try (CliConnection connection = open(context)) {

@@ -46,7 +46,7 @@ final class SubCommand extends QueueCommand {
 
     private static final Duration FOREVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
-    /** How often to check whether the reader of standard output has exited. */
+    /** How often to check whether the process that reads standard output has exited. */
     private static final long POLL_INTERVAL_MS = 500;
 
     @Mixin
@@ -179,7 +179,7 @@ final class SubCommand extends QueueCommand {
                 return ExitStatus.FAILED;
             }
             if (context.out().checkError() || !reader.hasRead(signal::isStopped)) {
-                return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
+                return ExitStatus.OK; // the output was not read, so leave the message unacknowledged
             }
             acknowledge.accept(message);
             count++;
@@ -192,7 +192,7 @@ final class SubCommand extends QueueCommand {
         return ExitStatus.FAILED;
     }
 
-    /** Returns null on timeout, on a stop signal, or if the reader has exited. */
+    /** Returns null on timeout, on a stop signal, or if the process that reads standard output has exited. */
     private <M> @Nullable M next(Source<M> source, StopSignal signal) {
         OutputReader reader = context.console().reader();
         long deadlineMs = context.clock().time() + waitTime().toMillis();

@@ -91,7 +91,7 @@ public final class TimeArgument {
                         + " or seconds or milliseconds since 1970)"));
     }
 
-    /** {@code now}, {@code 1h ago}, {@code in 3 days}. */
+    /** Parses a relative time such as {@code now}, {@code 1h ago} or {@code in 3 days}. */
     private static Optional<Long> relative(String text, long nowMs) {
         String words = text.toLowerCase(Locale.ROOT);
         if (words.equals("now")) {
@@ -106,13 +106,13 @@ public final class TimeArgument {
                 : Optional.empty();
     }
 
-    /** Requires a unit, since a bare number would be ambiguous. */
+    /** Parses a duration. Requires a unit, since a bare number would be ambiguous. */
     private static Optional<Long> distance(String text) {
         boolean hasUnit = text.chars().anyMatch(Character::isLetter);
         return hasUnit ? DISTANCE.parse(text.strip()) : Optional.empty();
     }
 
-    /** The number of digits determines the format. */
+    /** Parses a time that consists only of digits. The number of digits determines the format. */
     private static Optional<Long> number(String text) {
         if (text.isEmpty()
                 || text.length() > DATE_AND_TIME_DIGITS

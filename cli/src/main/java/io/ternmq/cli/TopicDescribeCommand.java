@@ -60,7 +60,7 @@ final class TopicDescribeCommand extends QueueCommand {
         Map<String, Object> fields =
                 Fields.of("topic", topic, "permission", TopicOptions.permission(view), "waiting", waiting);
         fields.putAll(TopicOptions.fields(admin, view));
-        // Removes the queue count, so that the list of queues, which has the same key, comes last in the JSON object.
+        // The list of queues replaces the queue count. Remove the key first, so that the list comes last in the JSON.
         fields.remove("queues");
         fields.put("queues", queues.objects());
         context.out().println(JsonText.line(fields));

@@ -123,7 +123,7 @@ final class TopicOptions {
         return size == null ? kept : kept + ", keeps " + size + " in each queue";
     }
 
-    /** Returns the change, with the default number of queues filled in if the change does not specify a number. */
+    /** Fills in the default number of queues, unless the change specifies a number. */
     static TopicAdmin.Change forNewTopic(TopicAdmin.Change change, ServerOptions server) {
         int queues = Objects.requireNonNullElse(change.partitions(), server.isDatabase() ? DATABASE_QUEUES : QUEUES);
         return new TopicAdmin.Change(

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a topic without a group by polling its queues, so that every such reader gets every message. */
+/** Tails a topic by polling its queues. It joins no consumer group, so it gets every message. */
 final class TopicTail implements QueueAccess.Member {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

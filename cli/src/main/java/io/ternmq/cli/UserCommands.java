@@ -132,7 +132,7 @@ final class UserCommands extends HelpOption {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Returns false if the file cannot be written, so that the secret is printed instead of lost. */
+    /** Returns false if the file cannot be written, so that the caller prints the secret instead. */
     private boolean save(Path file, Credentials credentials) {
         try {
             CredentialsFile.write(file, credentials);
@@ -279,7 +279,7 @@ final class UserCommands extends HelpOption {
                         .findFirst()
                         .filter(line -> !line.isEmpty())
                         .orElseThrow(() -> new UsageException(option + ": " + file + " is empty (expected: a line)"));
-                // For example, "echo secret > file" on Windows writes a trailing space.
+                // Reject stray spaces. For example, "echo secret > file" on Windows writes a trailing space.
                 if (!first.equals(first.strip())) {
                     throw new UsageException(
                             option + ": the line in " + file + " begins or ends with a space (expected: none)");

@@ -22,7 +22,7 @@ public final class BackupWait {
         while (status.running() != null) {
             progress.accept(status.running());
             try {
-                // Polling: the server sends no notification.
+                // Poll, because the server sends no notification.
                 Thread.sleep(POLL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -28,7 +28,7 @@ public final class Issues {
 
     /**
      * @param ofServer the issues of the server or database itself
-     * @param lags by group
+     * @param lags the lag of each group
      */
     public static List<Attention> list(
             List<Attention> ofServer,

@@ -41,7 +41,8 @@ public final class Jobs implements JobAdmin {
     /**
      * @param clockMs epoch milliseconds
      * @param label the shard's name in outcomes; null if there is only one
-     * @param rejection returns the detail of an exception that fails only its step, or null to abort the job
+     * @param rejection classifies an exception thrown by a step: returns an error text if only that step fails, or null
+     *     to abort the whole job
      */
     public Jobs(
             ScheduledExecutorService threads,
@@ -66,7 +67,7 @@ public final class Jobs implements JobAdmin {
         /** Returns the subject of the last step, such as a message id. */
         String subject();
 
-        /** Called once after the last step, even if that failed. */
+        /** Called once after the last step, even if that step failed. */
         void end();
     }
 
@@ -75,7 +76,7 @@ public final class Jobs implements JobAdmin {
         return find(id).outcomes();
     }
 
-    /** @param id null to choose one */
+    /** @param id null to generate a job id */
     public synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
         if (perSecond < 1) {
             throw AdminException.invalid("rate: " + perSecond + " (expected: 1 or more a second)");

@@ -25,7 +25,7 @@ public final class MetricFamilies {
 
     /**
      * @param name ending in _seconds
-     * @param counts one for each bound, and one for larger values
+     * @param counts one count per bucket in {@code boundsMs}, followed by the count of larger values
      */
     public void histogram(String name, String help, long[] boundsMs, long[] counts, long sumMs) {
         begin(name, MetricsSnapshot.Type.HISTOGRAM, help, "_bucket");

@@ -18,7 +18,7 @@ public final class PageSize {
     private long propertyBytes;
     private int count;
 
-    /** Adds a message with a body of this size to the total, and returns whether it fits into the list. */
+    /** Adds a message's size to the page's total, and returns whether the message fits into the page. */
     public boolean add(MessageView message, int messageBodyBytes) {
         bodyBytes += Math.max(0, messageBodyBytes);
         for (Map.Entry<String, String> property : message.properties().entrySet()) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** The series that every engine reports, with RocketMQ's names and labels. */
+/** The metrics that every engine reports, with RocketMQ's names and labels. */
 public final class QueueSeries {
     /** Maximum number of group and topic pairs reported individually; the rest are summed under {@value #REST}. */
     public static final int PAIRS_MAX = 10_000;
@@ -19,7 +19,7 @@ public final class QueueSeries {
     /**
      * @param ready messages that wait for delivery
      * @param inFlight messages that were delivered but not acknowledged
-     * @param waitingMs the age of the oldest of them all
+     * @param waitingMs the age of the oldest ready or in-flight message
      */
     public record Pair(
             String group, String topic, boolean isRetry, boolean isSystem, long ready, long inFlight, long waitingMs) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules for retrying and redriving dead letters, singly, in batches and as jobs. Subclasses access the storage.
  *
- * <p>A dead letter that is named by its id is always sent. Batches and jobs over all dead letters skip those that are
- * marked as redriven, so that concurrent runs send each once.
+ * <p>A dead letter that is named by its id is always sent. A batch, or a job that covers all dead letters, skips dead
+ * letters that are marked as redriven. Concurrent runs therefore send each dead letter only once.
  */
 public abstract class Redrives implements DeadLetterAdmin {
     /** A batch stops after this long, well within the time that a command waits for its response. */
@@ -29,7 +29,7 @@ public abstract class Redrives implements DeadLetterAdmin {
      * How to send the dead letters of a group.
      *
      * @param isRetry whether only that group receives them
-     * @param skipsMarked whether those that are marked as redriven are left alone
+     * @param skipsMarked whether to skip dead letters that are marked as redriven
      */
     public record Resend(String group, boolean isRetry, Edit edit, boolean skipsMarked) {
         public Resend {
@@ -40,9 +40,9 @@ public abstract class Redrives implements DeadLetterAdmin {
         }
 
         /**
-         * Returns the topic under which a dead letter is delivered.
+         * Returns a dead letter's destination: the topic that the edit names, or else the original topic.
          *
-         * @throws AdminException if there is none
+         * @throws AdminException if that topic is unknown or does not exist
          */
         public String topic(@Nullable String originTopic, Predicate<String> exists) {
             String topic = edit.topic() == null ? originTopic : edit.topic();
@@ -76,14 +76,15 @@ public abstract class Redrives implements DeadLetterAdmin {
 
     /**
      * Returns a supplier of the offsets that are not marked as redriven, in ascending order; it returns -1 at the end.
-     * It covers only the dead letters that exist now, because a later one may be a resent message that failed again.
+     * Dead letters that arrive after this call are left out, because they may be resent messages that failed again.
      */
     protected abstract LongSupplier unmarkedOffsets(String group);
 
     /**
-     * Stores a copy of a dead letter and, atomically, its mark.
+     * Sends a copy of a dead letter and marks the dead letter as redriven, in one atomic step.
      *
-     * @throws AdminException if this dead letter cannot be sent; other exceptions concern all dead letters
+     * @throws AdminException if this dead letter cannot be sent; any other exception means that no dead letter can be
+     *     sent
      */
     protected abstract ResendResult resend(Resend resend, long offset);
 
@@ -172,7 +173,7 @@ public abstract class Redrives implements DeadLetterAdmin {
         private final LongSupplier offsets;
         private String subject = "";
 
-        /** @param ids null for all that are not marked */
+        /** @param ids null for all dead letters that are not marked as redriven */
         Steps(Resend resend, @Nullable List<String> ids) {
             this.resend = resend;
             this.ids = ids == null ? Collections.emptyIterator() : ids.iterator();
@@ -200,7 +201,7 @@ public abstract class Redrives implements DeadLetterAdmin {
             return subject;
         }
 
-        /** Each step stores its own mark, so nothing is left to save. */
+        /** Does nothing, because each step has already marked its dead letter as redriven. */
         @Override
         public void end() {}
     }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Measures the server-side cost of authentication. The same client sends signed requests alternately to a server with
- * users and to one that ignores signatures. Ratios are with users divided by without.
+ * users and to one that ignores signatures. Each ratio is the result with authentication divided by the result without.
  * <pre>
  *   --tern DIR   --work DIR   --seconds 10 each   --warmup 20   --runs 3
  * </pre>

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills TernMQ's log, and compares the sends of 64 threads during {@code tern backup} with those before and after it.
- * The backup goes to the same disk. A second one shows how much is copied again.
+ * Fills TernMQ's log, and compares the send throughput of 64 threads before, during and after {@code tern backup}. The
+ * backup goes to the same disk. A second backup shows how much is copied again.
  * <pre>
  *   --tern DIR   --work DIR   --gb 10   --rate 32MiB   --size 100 bytes a message   --seconds 12 without a backup
  *   --by server, or command: tern backup DEST, which then competes for this machine's cores
@@ -68,7 +68,7 @@ public final class BackupBench {
     }
 
     /** Returns 1 if a target is missed. */
-    @SuppressWarnings("try") // the load only has to keep running during this block
+    @SuppressWarnings("try") // the load runs in the background, so its variable is unused
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Directories.recreate(destination);

@@ -1,6 +1,6 @@
 package io.ternmq.bench.compare;
 
-/** Kills all child processes when this process exits. This does not work if this process is killed with SIGKILL. */
+/** Kills all child processes when this process exits. The children survive if this process is killed with SIGKILL. */
 final class Children {
     private Children() {}
 

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares RocketMQ's client with TernMQ's against the same server. Measures synchronous 1 KB sends from 64 threads,
- * TernMQ's client against the null responder, and the cost of blocking alone; then asynchronous 100-byte sends with a
- * concurrent consumer; then how fast a lease-based consumer reads a backlog of those. Machine speed varies between
- * rounds, so CPU costs are compared within a round.
+ * Compares RocketMQ's client with TernMQ's against the same server. First measures synchronous 1 KB sends from 64
+ * threads, with two baselines: TernMQ's client against a no-op server, and threads that only block and wake up. Then
+ * measures asynchronous 100-byte sends with a concurrent consumer. Finally measures how fast a lease-based (POP)
+ * consumer reads a backlog of 100-byte messages. Machine speed varies between rounds, so CPU costs are compared within
+ * a round.
  * <pre>
  *   --tern DIR   --work DIR   --seconds 15 each   --warmup 15   --runs 2   --threads 64   --inflight 8192   --backlog 1500000
  *   --only backlog             skips the other rows and RocketMQ's client
@@ -126,7 +127,7 @@ public final class ClientsBench {
     }
 
     /**
-     * Runs synchronous sends against the null responder. No topics are created, because the null responder needs none.
+     * Runs synchronous sends against the no-op server. That server needs no topics, so none are created.
      */
     private JsonLine fixed(Server server) throws IOException {
         return load(OWN, server, List.of("--mode", "sync", "--threads", threads, "--size", "1024", "--queues", "0"));

@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Compares three TernMQ nodes with three RocketMQ brokers and a controller, using the same client. Both acknowledge
- * once two of three replicas have a message; with {@code --flush sync} after fsync, as TernMQ always does. First 64
- * threads send; then one thread sends while the leader is killed.
+ * once two of three replicas have a message. TernMQ always waits for fsync, and RocketMQ does so with {@code --flush
+ * sync}. First 64 threads send; then one thread sends while the leader is killed.
  * <pre>
  *   --tern DIR   --rocketmq DIR   --work DIR   --threads 64   --size 1024   --warmup 20   --seconds 20   --runs 3   --flush sync|async
  * </pre>

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the threads and resident memory of three cluster nodes while RocketMQ's client sends and consumes at a low
- * rate. Reports the largest values that any node has in any second after the warm-up, which by default outlasts the
- * balancing of leaders.
+ * rate. Samples every node once a second after the warm-up, and reports the largest values. The default warm-up is long
+ * enough for leader rebalancing to finish.
  * <pre>
  *   --tern DIR   --work DIR   --shards 3   --rate 200   --warmup 40   --seconds 20
  * </pre>

@@ -30,7 +30,7 @@ record Target(Kind kind, double limit) {
         }
     }
 
-    /** @param nullResponder the value measured against the null responder; NaN if it was not measured */
+    /** @param nullResponder the value measured against the no-op server; NaN if it was not measured */
     boolean isMet(double ternMq, double rocketMq, double nullResponder) {
         return switch (kind) {
             case RATIO_AT_LEAST -> ternMq >= limit * rocketMq || ternMq >= CEILING_SHARE * nullResponder;

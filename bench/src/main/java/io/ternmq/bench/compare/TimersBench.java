@@ -46,7 +46,7 @@ public final class TimersBench {
         Children.endWithThisProcess();
         JsonLine line = new JsonLine().put("tool", "timers");
         Server server = ternMq.start(Flush.ASYNC);
-        // This first run warms the server up before the baseline of its memory use is taken.
+        // Warm up the server before measuring its baseline memory use.
         JsonLine ignored = tool.run("timer-load", load("0"));
         line.put("before_anon_mib", server.processes().anonymousMib());
         line.putAll(tool.run("timer-load", load(pending)));
@@ -76,7 +76,7 @@ public final class TimersBench {
                 && number(line, "duplicates") + number(line, "early") + number(line, "errors") == 0;
     }
 
-    /** Returns NaN for a missing value, which fails every limit. */
+    /** Returns NaN if the value is missing, so that every check against a limit fails. */
     private static double number(JsonLine line, String name) {
         return line.number(name).orElse(Double.NaN);
     }

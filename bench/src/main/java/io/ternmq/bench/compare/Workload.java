@@ -31,14 +31,14 @@ enum Workload {
 
     /** How a workload is run. */
     enum Kind {
-        /** Timed, against a warm server. */
+        /** Runs for a fixed time against a warmed-up server. */
         LOAD,
         /**
          * Runs for a fixed time during the first minutes after the server and the client have started. The warm-up
          * only sends and does not consume.
          */
         EARLY,
-        /** Until a fixed number of messages is read. */
+        /** Runs until a fixed number of messages has been read. */
         BACKLOG,
         /** A fresh server: time to the first acknowledged message, then idle resource use. */
         START,
@@ -48,7 +48,7 @@ enum Workload {
         SIZE
     }
 
-    /** Workloads that the null responder cannot serve. */
+    /** Workloads that need a real queue, and so cannot run against the no-op server. */
     private static final Set<Workload> NEEDS_A_QUEUE =
             EnumSet.of(END_TO_END, ORDERLY, POP, TRANSACTIONS, GRPC_SYNC_64, GRPC_END_TO_END);
 
@@ -98,16 +98,15 @@ enum Workload {
     }
 
     /**
-     * Returns whether this workload also runs against the null responder, to measure the client's maximum throughput.
-     * Workloads with synchronous flush do not, because the null responder has no flush mode.
+     * Returns whether this workload also runs against the no-op server, to measure the client's maximum throughput.
+     * Workloads with synchronous flush do not, because that server has no flush mode.
      */
     boolean showsCeiling() {
         return runsOnWarmServer() && flush == Flush.ASYNC && !NEEDS_A_QUEUE.contains(this);
     }
 
     /**
-     * Returns the workload to look up for this workload's ceiling. The ceiling is the client's maximum throughput,
-     * measured against the null responder.
+     * Returns the workload whose result against the no-op server is the client's maximum throughput for this workload.
      */
     Workload ceiling() {
         return switch (this) {

@@ -82,7 +82,7 @@ final class AppendingLog implements AutoCloseable {
 
     private void appendOne(int queueNo) {
         int length = encoder.encode(fields, record, 0);
-        // Never 0, and as scattered as the keys of real messages.
+        // The key is never 0, and the values are as scattered as the keys of real messages.
         keys[0] = (messageCount + 1) * KEY_SPREAD;
         log.beginCommand();
         log.appendMessage(record, 0, length, queueNo, 0, keys, 1);

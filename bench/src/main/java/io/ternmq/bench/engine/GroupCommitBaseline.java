@@ -68,7 +68,7 @@ final class GroupCommitBaseline {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // yields because the sender threads that it waits for may need this core
+    @SuppressWarnings("ThreadPriorityCheck") // yields the CPU to the sender threads that it waits for
     private void awaitSent(int count) {
         while (sent.get() < count) {
             Thread.yield();

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Measures the engine's cost of many queues: round-robin appends to all of them against appends to one, and the time
- * to reopen the log.
+ * Measures what many queues cost the storage engine. Compares round-robin appends to all queues with appends to a
+ * single queue, and measures the time to reopen the log.
  * <pre>
  *   --work DIR   --queues 100000   --messages 2000000   --size 1024
  * </pre>

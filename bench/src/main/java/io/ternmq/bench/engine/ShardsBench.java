@@ -20,9 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Compares two shards in one process with one, in alternating rounds. An embedded queue is one shard, so this opens
- * two, each with a thread that sends without waiting and without fsync. For two shards it also prints what limits more
- * cores, per message: all CPU time, that of the shards' single writers, and the collector's pauses.
+ * Compares two shards in one process with one, in alternating rounds. Each shard is an embedded queue, with one thread
+ * that sends asynchronously and without fsync. For two shards, also prints the costs per message that limit scaling to
+ * more cores: the total CPU time, the CPU time of the shards' writer threads, and the GC pause time.
  * <pre>
  *   --work DIR   --count 1000000 messages a shard and round   --rounds 3   --size 100
  * </pre>
@@ -78,7 +78,7 @@ public final class ShardsBench {
         return 0;
     }
 
-    /** Returns the messages a second of all queues together. */
+    /** Returns the total throughput of all queues, in messages per second. */
     private double send(List<TernMQ> queues) throws InterruptedException, ExecutionException {
         List<Callable<Double>> senders = queues.stream()
                 .<Callable<Double>>map(mq -> () -> EmbeddedBench.sendAsync(mq, message, count))

@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Checks whether a database queue slows down during a long-running transaction: measures peak throughput at the start
- * and at the end, and spreads the remaining messages in between. Prints one line per database, each a private server
- * with durable commits. On a busy machine, compare the CPU time per message with ratio_database_cpu, where below 1 is
- * better.
+ * Checks whether a database queue slows down during a long-running transaction. Measures peak throughput at the start
+ * and at the end, and sends the remaining messages evenly in between. Prints one line per database. Each database is a
+ * private server with durable commits. On a busy machine, rely on ratio_database_cpu, which compares the CPU time per
+ * message; below 1 is better.
  * <pre>
  *   --seconds 3600   --messages 10000000 in all   --measured 60 seconds at the beginning and at the end
  *   --size 1024   --databases postgresql,mariadb   --held false to compare with no such transaction
@@ -29,8 +29,8 @@ public final class JdbcSoak {
     private static final int REPORT_SECONDS = 60;
 
     /**
-     * The run fails if no message is consumed for this long. It exceeds both the send timeout and the time until a
-     * disconnected consumer's messages are redelivered.
+     * The run fails if no message is consumed for this long. This time exceeds both the send timeout and the time until
+     * a disconnected consumer's messages are redelivered.
      */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /** How the consumer reads. */
 enum ConsumeMode {
-    /** By offset, many messages at a time. */
+    /** Pulls by offset, many messages at a time. */
     PUSH,
-    /** By offset, in order within a queue, under the queue's lock. */
+    /** Pulls by offset and processes each queue in order, while holding the queue's lock. */
     ORDERLY,
-    /** By lease, with individual acknowledgements. */
+    /** Receives messages under a lease (RocketMQ's POP), and acknowledges each one. */
     POP;
 
     static ConsumeMode parse(String text) {

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LoadCommand {
     /**
-     * The pause between a warm-up at a different rate and the measurement. It lets the backlog drain that a faster
-     * warm-up has built up.
+     * The pause before the measurement if the warm-up ran at a different rate. A faster warm-up builds up a backlog,
+     * which drains during this pause.
      */
     private static final long SETTLE_MS = 2_000;
 

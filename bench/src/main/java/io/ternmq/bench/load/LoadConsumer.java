@@ -72,8 +72,8 @@ final class LoadConsumer {
     }
 
     /**
-     * Sends rounds of probe messages until the consumer has received as many probes as one round contains. This keeps
-     * consumer startup out of the measurement.
+     * Sends probe messages in rounds until the consumer is ready. The consumer is ready once it has received one
+     * round's worth of probes. This keeps consumer startup out of the measurement.
      */
     void awaitReady(LoadClient client, Payload payload) throws InterruptedException {
         for (int round = 0; round < PROBE_ROUNDS_MAX; round++) {

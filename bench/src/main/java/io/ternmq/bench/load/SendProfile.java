@@ -19,7 +19,7 @@ record SendProfile(SendMode mode, int threadCount, int bodyBytes, int inFlightMa
             throw new IllegalArgumentException("threads: " + threadCount + " (expected: at least 1)");
         }
         if (mode == SendMode.ONE_WAY && ratePerSecond == 0) {
-            // Without responses there is no back-pressure, so the client would fill its heap.
+            // One-way sends have no back-pressure, so without a rate limit the client would fill its heap.
             throw new IllegalArgumentException("rate: 0 (expected: a rate, when mode is one-way)");
         }
     }
@@ -41,7 +41,9 @@ record SendProfile(SendMode mode, int threadCount, int bodyBytes, int inFlightMa
         return Math.max(1, inFlightMax / batchCount);
     }
 
-    /** Returns the interval between requests of one thread for a total rate; 0 for rate 0, which is unlimited. */
+    /**
+     * Returns the interval between one thread's requests, given the total rate. Returns 0 if the rate is 0 (unlimited).
+     */
     double intervalNs(int messagesPerSecond) {
         return messagesPerSecond == 0 ? 0 : 1e9 * threadCount * batchCount / messagesPerSecond;
     }

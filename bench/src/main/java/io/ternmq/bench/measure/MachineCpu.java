@@ -20,8 +20,8 @@ public final class MachineCpu {
     }
 
     /**
-     * Returns the total busy CPU seconds of all cores. Busy time that neither the client nor the server accounts for
-     * shows that other processes disturbed the measurement.
+     * Returns the total busy CPU seconds of all cores. If this grows by more than the CPU time of client and server,
+     * other processes disturbed the measurement.
      */
     public static double busySeconds() {
         String total;

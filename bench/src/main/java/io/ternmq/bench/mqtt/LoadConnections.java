@@ -30,7 +30,7 @@ final class LoadConnections implements AutoCloseable {
 
     LoadConnection open() throws IOException {
         SocketChannel channel = SocketChannel.open();
-        // One loopback address has only about 28,000 ports.
+        // Rotate the source address, because one loopback address has only about 28,000 ephemeral ports.
         byte[] source = {127, 0, 0, (byte) (1 + openedCount++ % SOURCE_ADDRESS_COUNT)};
         channel.bind(new InetSocketAddress(InetAddress.getByAddress(source), 0));
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -41,7 +41,7 @@ final class LoadConnections implements AutoCloseable {
         return connection;
     }
 
-    /** Waits until a connection is ready, and serves all that are. */
+    /** Waits until at least one connection is ready, then serves all ready connections. */
     void poll() throws IOException {
         if (selector.select(SILENCE_MAX_MS) == 0) {
             throw new IOException("no response for " + SILENCE_MAX_MS + " ms; received: " + receivedCount);

@@ -26,8 +26,8 @@ public final class MqttLoad {
     }
 
     /**
-     * Measures messages of 100 bytes from publishers to one subscriber. At most 200 are unacknowledged, and the
-     * subscriber lags by at most 5,000, so that no server drops any.
+     * Measures the throughput of 100-byte messages from publishers to one subscriber. To keep servers from dropping
+     * messages, at most 200 messages are unacknowledged, and the subscriber lags by at most 5,000.
      */
     public JsonLine throughput(int qos, int publisherCount, long warmUpMs, long measuredMs) throws IOException {
         try (LoadConnections all = new LoadConnections(port)) {
@@ -72,8 +72,8 @@ public final class MqttLoad {
     }
 
     /**
-     * Measures the median time from one publish until the last of many subscribers receives it, after an equally long
-     * warm-up.
+     * Measures the median time from publishing a message until all subscribers have received it. Warms up with the same
+     * number of rounds first.
      */
     public JsonLine fanOut(int qos, int subscriberCount, int rounds) throws IOException {
         try (LoadConnections all = new LoadConnections(port)) {

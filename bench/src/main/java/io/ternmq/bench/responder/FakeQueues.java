@@ -7,8 +7,8 @@ import java.util.Arrays;
 
 /**
  * Counts the messages sent to each queue and synthesizes that many records for a consumer. Each record carries the run
- * id of the most recent producer, and a sequence number that is derived from the record's queue and offset and is
- * therefore unique. Event loop only.
+ * id of the most recent producer, and a unique sequence number derived from the record's queue and offset. Event loop
+ * only.
  */
 final class FakeQueues {
     private static final int MAGIC = 0xDAA320A7;
@@ -28,8 +28,8 @@ final class FakeQueues {
     }
 
     /**
-     * Sets the properties of all synthesized records. The region property is added, as a real server adds it, so that
-     * consumers have the same amount to decode.
+     * Sets the properties of all synthesized records. Adds the region property, so that consumers decode as much data
+     * as they would from a real server.
      */
     void properties(byte[] ofEachMessage) {
         properties = Arrays.copyOf(REGION, REGION.length + ofEachMessage.length);

@@ -80,7 +80,9 @@ final class RequestHeader {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns the queue id of a send. The key is passed in to avoid an allocation per message. */
+    /**
+     * Returns the queue id of a send. The caller passes the field's key as bytes, to avoid an allocation per message.
+     */
     int queueOfSend(byte[] key) {
         return (int) numberAt(indexAfter(key, 0));
     }

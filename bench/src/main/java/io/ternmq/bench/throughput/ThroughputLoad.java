@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages without waiting, and reads them. A first round warms up client and server. Prints one JSON line with
- * each step's messages a second, and the CPU microseconds per message of servers and client.
+ * each step's throughput, and the CPU microseconds that servers and client used per message.
  * <pre>
  *   --client tern|kafka   --address ADDRESS   --pids PID,…   --messages 4000000   --warmup COUNT   --size 100
  *   --steps lease,offset  (after the sends)   --inflight 8192

@@ -46,8 +46,8 @@ public final class CliConnection implements AutoCloseable {
 
     private static final int IO_THREADS = 1;
     /**
-     * The connection's limit on in-flight requests. It is never reached, because each command applies a lower limit of
-     * its own.
+     * The connection's limit on in-flight requests. The limit is never reached, because each command applies a lower
+     * limit of its own.
      */
     private static final int REQUESTS_MAX = 1 << 17;
     /**

@@ -81,7 +81,7 @@ public final class CliConsumer implements QueueAccess.Member {
 
     /**
      * @param connection owned by this consumer and closed with it
-     * @param notices receives a line when an operation fails and is retried
+     * @param notices receives a one-line warning when an operation fails and is retried
      */
     public CliConsumer(CliConnection connection, Subscription subscription, Consumer<String> notices) {
         this.connection = connection;
@@ -123,7 +123,7 @@ public final class CliConsumer implements QueueAccess.Member {
         return true;
     }
 
-    /** Returns whether the topic's first message would create it. */
+    /** Returns whether sending a message would auto-create the topic. */
     private boolean canAutoCreate() {
         try {
             return !connection.await(connection.routes().writable(topic)).isEmpty();

@@ -9,5 +9,5 @@ import java.util.Map;
  *     unique key, it is used as the message id instead of a generated id.
  * @param body at least one byte; not copied
  */
-@SuppressWarnings("ArrayRecordComponent") // messages are sent, never compared
+@SuppressWarnings("ArrayRecordComponent") // messages are never compared, so an array component is safe
 public record CliMessage(String topic, Map<String, String> properties, byte[] body) {}

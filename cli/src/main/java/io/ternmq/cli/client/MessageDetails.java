@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param properties all user and system properties
  * @param body the body, decompressed if the codec is available
  */
-@SuppressWarnings("ArrayRecordComponent") // messages are shown, never compared
+@SuppressWarnings("ArrayRecordComponent") // messages are never compared, so an array component is safe
 public record MessageDetails(
         String topic,
         int queueId,
@@ -69,7 +69,7 @@ public record MessageDetails(
                 Bodies.decompress(record.body(), record.sysFlag()));
     }
 
-    /** Returns the message as a consumer sees it: a retry has the topic to which it was first sent. */
+    /** Returns the message as a consumer sees it. A retried message shows its original topic, not the retry topic. */
     public MessageDetails asDelivered() {
         String original = topic.startsWith(CliConsumer.RETRY_PREFIX) ? properties.get(PropertyNames.RETRY_TOPIC) : null;
         return original == null

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The send, consume and browse operations of the commands, on a server or a database. Failures are thrown as a
- * {@link io.ternmq.TernMQException} with a one-line message. Names are in the stored form.
+ * {@link io.ternmq.TernMQException} with a one-line message. Topic and group names are in their stored, percent-encoded
+ * form.
  */
 public interface QueueAccess extends AutoCloseable {
 
@@ -107,7 +108,7 @@ public interface QueueAccess extends AutoCloseable {
      * Creates a group member that has not joined its group yet. Close the member before closing this
      * {@code QueueAccess}.
      *
-     * @param notices receives a line when an operation fails and is retried
+     * @param notices receives a one-line warning when an operation fails and is retried
      */
     Member member(CliConsumer.Subscription subscription, Consumer<String> notices);
 

@@ -41,14 +41,14 @@ final class QueueProgress {
         return pullInFlight == null && readyCount == 0 && nowMs >= retryAtMs;
     }
 
-    /** Returns a token that identifies this pull's response. */
+    /** Starts a pull, and returns the token to pass to {@link #endPull} when the response arrives. */
     Object beginPull() {
         Object ticket = new Object();
         pullInFlight = ticket;
         return ticket;
     }
 
-    /** Returns false for a stale response, whose pull started before a seek. */
+    /** Ends a pull. Returns false if the response is stale, because a seek happened after the pull started. */
     boolean endPull(Object ticket) {
         boolean expected = pullInFlight == ticket;
         if (expected) {

@@ -65,7 +65,7 @@ final class CopiedMessages {
                 message.properties());
     }
 
-    /** Converts a delayed message to the form that engines return, in which a retry has its original topic. */
+    /** Converts a delayed message to a {@code StoredMessage}. A pending retry gets its original topic. */
     static StoredMessage stored(TimerAdmin.TimedMessage timer) {
         MessageView view = timer.message();
         Map<String, String> properties = new LinkedHashMap<>(view.properties());

@@ -60,14 +60,13 @@ public final class CopyEndpoint {
     }
 
     /**
-     * Waits until all sends have succeeded or failed. Until then, a message that a read does not find may still be in
-     * flight.
+     * Waits until all sends have succeeded or failed. Before that, a read may miss messages that are still in flight.
      */
     void awaitSends() {
         Object unused = await(sendsEnded);
     }
 
-    /** Runs admin operations, and fails if a shard did not contribute to their result. */
+    /** Runs admin operations, and fails if a shard did not respond. */
     <T> T admin(Function<ServerAdmin, T> operations) {
         ServerAdmin admin = engine.serverAdmin();
         T result = operations.apply(admin);
@@ -94,7 +93,10 @@ public final class CopyEndpoint {
                 .toList();
     }
 
-    /** Returns a topic's partitions in the order of the partitioner. Routes are not used, because they are cached. */
+    /**
+     * Returns a topic's partitions in the order that the partitioner uses. Does not use the cached routes, which may be
+     * stale.
+     */
     List<Partition> partitions(String topic, Predicate<PartitionView> wanted) {
         return admin(admin -> Page.all(page -> admin.topics().partitions(topic, page)).stream()
                 .filter(wanted)
@@ -115,7 +117,10 @@ public final class CopyEndpoint {
         return await(engine.committed(group, partition));
     }
 
-    /** Reads a batch of messages from an offset below the partition's end. The returned next offset always advances. */
+    /**
+     * Reads a batch of messages. The offset must be below the partition's end offset. The response's next offset is
+     * always greater than the given offset.
+     */
     ReadResponse read(Partition partition, long offset) {
         ReadResponse response = await(engine.read(
                 new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), READ_COUNT, Duration.ZERO)));

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origin of a copied message, stored in its property {@value #PROPERTY} as three words.
+ * The origin of a copied message, stored in the message property {@value #PROPERTY} as three space-separated fields.
  *
  * <pre>
  *   source              position    sent (epoch ms)
@@ -22,7 +22,7 @@ record CopyMark(String source, long position, long sentMs) {
 
     private static final Pattern FORM = Pattern.compile("(\\S+) (\\d{1,18}) (-?\\d{1,18})");
 
-    /** Returns null if the message has no valid mark. */
+    /** Returns null if the message has no valid {@value #PROPERTY} property. */
     static @Nullable CopyMark of(StoredMessage message) {
         Matcher words = FORM.matcher(message.properties().getOrDefault(PROPERTY, ""));
         return words.matches()

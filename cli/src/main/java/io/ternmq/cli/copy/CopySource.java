@@ -21,8 +21,8 @@ public interface CopySource {
     List<SourceGroup> groups();
 
     /**
-     * Visits each pending delayed message at least once. A message is missed only if it is delivered to its partition
-     * before this method returns.
+     * Visits each pending delayed message at least once. A message that comes due and is delivered during the call may
+     * be missed.
      */
     void forEachDelayed(Consumer<Delayed> action);
 

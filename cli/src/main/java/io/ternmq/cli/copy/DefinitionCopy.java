@@ -27,8 +27,8 @@ final class DefinitionCopy {
     private final CopyEndpoint to;
     private final Consumer<String> notices;
     /**
-     * For each topic, the change that clears the settings copied by an earlier run. It is applied before the first
-     * write to the topic.
+     * Maps each topic to a change that removes the settings which an earlier run copied. The change is applied before
+     * this run first writes to the topic.
      */
     private final Map<String, TopicAdmin.Change> unsets = new HashMap<>();
 
@@ -103,7 +103,7 @@ final class DefinitionCopy {
         changes.forEach(change -> attempt("topic", topic, () -> put(topic, change)));
     }
 
-    /** Copies only the retention, which is all that can be set for a dead-letter topic on every engine. */
+    /** Copies only the retention settings, because not every engine supports other settings on a dead-letter topic. */
     void setRetention(String topic, TopicAdmin.Change settings) {
         Map<String, String> retention = new HashMap<>(attributes(settings.attributes()));
         retention.keySet().removeIf(name -> !name.startsWith("retention."));
@@ -158,8 +158,8 @@ final class DefinitionCopy {
         if (!ahead.isEmpty()) {
             to.await(to.engine().commit(group, ahead));
             if (!to.isDatabase()) {
-                // Copying the group's offsets onto themselves makes them durable now. A server stores a plain commit up
-                // to a second later.
+                // A server persists a plain commit up to a second later. To make the offsets durable now, copy the
+                // group's offsets onto themselves.
                 to.engine().serverAdmin().offsets().copy(group, group, null);
             }
         }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies delayed messages and pending retries. They change while the source is in use, so they are copied only at the
- * cut-over, in rounds: {@link #beginRound} lists the target's messages, and the {@code offer} methods then send those
- * that it lacks.
+ * cut-over. The copy runs in rounds. In each round, {@link #beginRound} lists the target's messages, and the {@code
+ * offer} methods send the messages that the target lacks.
  */
 final class DelayedCopy {
     private static final int IN_FLIGHT_MAX = 256;
@@ -57,8 +57,8 @@ final class DelayedCopy {
             // list again to confirm: a timer that moves during a listing appears twice without being a duplicate
             duplicates.retainAll(list());
             duplicates.forEach(duplicate -> cancel(duplicate.handle()));
-            // Refresh the listing. On a server, duplicates share one handle, so both were cancelled and this round must
-            // resend the message.
+            // Refresh the listing. On a server, a timer and its duplicate share one handle, so the cancellation removed
+            // both. This round must then resend the message.
             Set<Duplicate> unused = list();
         }
     }
@@ -84,7 +84,7 @@ final class DelayedCopy {
                 if (copy.handle == null) {
                     copy.handle = timer.handle();
                 } else if (!copy.handle.equals(timer.handle())
-                        // same handle: cancel only if the source still has the timer, so that it can be resent
+                        // One handle cancels both timers, so cancel only if the source can supply the message again.
                         || (!firstId.equals(offsetId) && copy.deliveredInSource == null)) {
                     duplicates.add(new Duplicate(timer.handle(), offsetId, firstId));
                 }
@@ -171,7 +171,10 @@ final class DelayedCopy {
         inFlightBytes = 0;
     }
 
-    /** Cancels the copies whose original was cancelled, moved or consumed. Call at the end of a whole round. */
+    /**
+     * Cancels the target's copies of messages that were cancelled, rescheduled or consumed in the source. Call this
+     * only after a complete round.
+     */
     void cancelObsolete(Consumer<String> notices) {
         long delivered = 0;
         for (WaitingCopies.Copy copy :
