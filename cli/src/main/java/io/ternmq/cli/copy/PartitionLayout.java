@@ -28,7 +28,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         KEYED,
         /** A partition's number is a priority. */
         PRIORITIES,
-        /** A group's dead letters or retries, in one partition. */
+        /** The topic has one partition, which holds a group's dead letters or retries. */
         SINGLE;
 
         /** Returns the number of partitions that each shard of the target needs. */
@@ -65,7 +65,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         return switch (kind) {
             case KEYED -> {
                 Partition byKey = BY_KEY.select(message, targets);
-                // the key may not match the source partition, if the producer chose that partition explicitly
+                // if the producer chose the source partition explicitly, the key may hash to a different one
                 yield Collections.binarySearch(targets, byKey) % sources.size() == index ? byKey : targets.get(index);
             }
             case PRIORITIES -> withPriority(source.id(), source.broker().hashCode());

@@ -30,7 +30,9 @@ public final class QueueCopy {
      * A cut-over ends when a round finds nothing new. After this many rounds, the source is considered still in use.
      */
     private static final int ROUNDS_MAX = 8;
-    /** For this many rounds, overdue messages are not copied, so that the source can deliver them in order. */
+    /**
+     * The number of cut-over rounds that skip overdue delayed messages, so that the source can deliver them in order.
+     */
     private static final int PATIENT_ROUNDS = 3;
 
     /**
@@ -49,10 +51,7 @@ public final class QueueCopy {
     private final DelayedCopy delayed;
     private final Map<String, TopicCopy> topics = new TreeMap<>();
     private Map<String, TopicAdmin.Change> sourceTopics = Map.of();
-    /**
-     * Whether the target's delayed messages have been listed for all topics. That must happen before messages are
-     * copied.
-     */
+    /** Whether the delayed messages of all target topics have been listed. Copying must not start before then. */
     private boolean isPrepared;
 
     /** @param selected the topics to copy; empty for all */
@@ -71,7 +70,7 @@ public final class QueueCopy {
         this.delayed = new DelayedCopy(sides, topics::get);
     }
 
-    /** @param connection to the source if it is a server, which may be Apache RocketMQ */
+    /** @param connection the connection to use if the source is a server (TernMQ or Apache RocketMQ) */
     public static CopySource source(CopyEndpoint from, @Nullable CliConnection connection) {
         try {
             from.checkReachable();
@@ -269,7 +268,9 @@ public final class QueueCopy {
         return lackedSome[0];
     }
 
-    /** Copies the due, unconsumed retries that the target lacks, and returns whether there were any. */
+    /**
+     * Copies the retry messages that are due, unconsumed and missing from the target. Returns whether there were any.
+     */
     private boolean offerRetries(List<CopySource.SourceGroup> groups, Map<String, Map<Partition, Long>> committed) {
         boolean[] lackedSome = {false};
         for (CopySource.SourceGroup group : groups) {
@@ -306,8 +307,8 @@ public final class QueueCopy {
     }
 
     /**
-     * Maps a group's retry topics in the source to their original topic. RocketMQ has one POP retry topic per topic.
-     * The value is empty if each message names its own original topic.
+     * Maps each retry topic of a source group to the topic whose retries it holds. RocketMQ has one POP retry topic per
+     * topic. The group's general retry topic maps to an empty string, because its messages name their original topics.
      */
     private Map<String, String> retryTopics(CopySource.SourceGroup group, List<CopySource.SourceGroup> all) {
         String own = GroupTopics.RETRIES + group.name();

@@ -32,7 +32,7 @@ final class RocketMqSource implements CopySource {
     private static final String LEVEL_TOPIC = "SCHEDULE_TOPIC_XXXX";
     private static final String TIMER_TOPIC = "rmq_sys_wheel_timer";
     private static final Pattern LEVELS = Pattern.compile("(?m)^messageDelayLevel=(.*)$");
-    /** How far a broker's delivery of timers may be ahead of its checkpoint. */
+    /** How far a broker's timer checkpoint may lag behind the timers that it has delivered. */
     private static final long CHECKPOINT_LAG_MS = 5_000;
 
     private static final long POLL_NS = 200_000_000;
@@ -176,8 +176,8 @@ final class RocketMqSource implements CopySource {
 
     /**
      * RocketMQ's timer topic holds all timers, delivered or not, and their cancellations. The broker does not report
-     * exactly which are delivered, so this method waits for the timers that are due within seconds instead of listing
-     * them.
+     * exactly which timers it has delivered. Timers that are due within seconds are therefore not listed; this method
+     * waits for their delivery.
      */
     private void forEachTimer(String broker, Consumer<Delayed> action) {
         var timers = new Partition(TIMER_TOPIC, broker, 0);

@@ -38,8 +38,8 @@ final class TargetPartition {
 
     interface Origins {
         /**
-         * Returns the first retained offset of the source partition that a message came from; empty if it was not
-         * copied from one. Throws if the message must not be there.
+         * Checks a message in the target, and throws if it does not belong there. Returns the first retained offset of
+         * its source partition; empty if the message was not copied from a partition.
          */
         OptionalLong check(Partition partition, StoredMessage message, @Nullable CopyMark mark);
     }
@@ -97,8 +97,8 @@ final class TargetPartition {
     }
 
     /**
-     * Translates a source offset: returns the target offset of the first message copied from that offset or a later
-     * one, or else the end offset.
+     * Returns the target offset of the first copied message at or after the source offset. Returns the end offset if
+     * there is no such message.
      */
     long offsetOf(Partition source, long sourceOffset) {
         Part part = part(source);

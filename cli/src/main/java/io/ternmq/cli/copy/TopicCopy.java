@@ -94,7 +94,7 @@ final class TopicCopy {
         return NameEscaping.unescape(topic);
     }
 
-    /** Reads the target's new messages. Throws if one of them was not written by a copy. */
+    /** Reads the target's new messages. Throws if one of them was not copied from the source. */
     void readBack() {
         sides.to().awaitSends();
         targets.values().forEach(target -> target.readBack(this::check));
@@ -125,7 +125,7 @@ final class TopicCopy {
      * Copies up to the source's current end.
      *
      * @param progress called after each batch
-     * @return whether the source had new messages, other than delayed ones that the target has already
+     * @return whether the source had new messages; delayed messages that were already copied do not count
      */
     boolean catchUp(Runnable progress) {
         if (!isReadBack) {
@@ -156,7 +156,7 @@ final class TopicCopy {
                     .sum();
             next = response.nextOffset();
         }
-        // Offsets without a message were deleted or are corrupt. They count, so that the comparison shows the loss.
+        // Count deleted and corrupt source messages too, so that the comparison with the target shows the loss.
         long count = isCompacted ? 0 : next - cursor.next - messages.size();
         long checksums = 0;
         boolean hasNew = false;
@@ -243,7 +243,7 @@ final class TopicCopy {
             }
             List<OutgoingMessage> batch = messages.subList(from, to);
             prepareSend();
-            // Batches cannot be compressed, and a large body may fit only if it is compressed.
+            // Send a single message unbatched: it may need compression to fit, and batches cannot be compressed.
             Object unused = sides.to()
                     .await(sides.to()
                             .sending(
@@ -270,7 +270,7 @@ final class TopicCopy {
     }
 
     /**
-     * Translates a group's offsets. No message that the group has not consumed in the source is skipped.
+     * Translates a group's offsets. The target offsets never skip an unconsumed message.
      *
      * @param committed the offsets by source partition; a missing partition has not been consumed at all
      */

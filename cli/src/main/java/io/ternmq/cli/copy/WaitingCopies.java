@@ -27,7 +27,7 @@ final class WaitingCopies {
         final String source;
         final long position;
         private final int checksum;
-        /** Whether the source listed it in the current round. */
+        /** Whether the source listed this message in the current cut-over round. */
         boolean isListed;
 
         boolean isSent;
@@ -56,7 +56,7 @@ final class WaitingCopies {
         }
     }
 
-    /** Returns the entry for a message, with source and position as in its {@link CopyMark}. */
+    /** Returns the entry for a message. {@code source} and {@code position} are defined by {@link CopyMark}. */
     Copy get(String source, long position, StoredMessage message) {
         int checksum = CopiedMessages.checksum(message);
         List<Copy> copies = byId.computeIfAbsent(message.id(), id -> new ArrayList<>(1));
@@ -71,8 +71,8 @@ final class WaitingCopies {
     }
 
     /**
-     * Returns whether this message from a source partition was already copied while it was still delayed. If so,
-     * records where the source delivered it.
+     * Returns whether this source message was copied earlier, as a delayed message. If so, records where the source
+     * delivered it.
      */
     boolean claim(Partition partition, StoredMessage message) {
         for (Copy copy : byId.getOrDefault(message.id(), List.of())) {

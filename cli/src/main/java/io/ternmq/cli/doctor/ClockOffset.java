@@ -4,7 +4,7 @@ import io.ternmq.admin.NodeReport;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** The range in which the offset of a node's clock from this machine's must lie, in milliseconds. */
+/** The lower and upper bound of the difference between a node's clock and the local clock, in milliseconds. */
 record ClockOffset(String node, long minMs, long maxMs) {
     /** The clock skew at which a cluster stops choosing a node as leader. */
     private static final long SKEW_MS_MAX = 1_000;
@@ -12,7 +12,7 @@ record ClockOffset(String node, long minMs, long maxMs) {
     private static final String REMEDY =
             "synchronize the clocks by NTP: delays, schedules and retention follow the leader's clock";
 
-    /** Computes the range from the fact that the node read its clock between our request and its response. */
+    /** Computes the bounds of the clock offset. The node read its clock between the request and the response. */
     static ClockOffset of(String node, long requestMs, NodeReport report, long responseMs) {
         return new ClockOffset(
                 node,

@@ -83,7 +83,7 @@ public final class Examination {
         if (health.status() == MonitorAdmin.Status.UP) {
             findings.accept(Finding.ok("health", "up"));
         }
-        // Each reason includes its remedy.
+        // The text of each health problem already includes a remedy.
         health.reasons()
                 .forEach(reason -> findings.accept(
                         health.status() == MonitorAdmin.Status.DOWN

@@ -68,7 +68,7 @@ public final class SupportBundle {
         files.put("metrics/" + safeName(snapshot.broker()) + ".txt", text.toString());
     }
 
-    /** The names come from a server, and must not lead out of the directory in which the bundle is unpacked. */
+    /** Sanitizes a file name from a server, to prevent path traversal when the bundle is unpacked. */
     private static String safeName(String name) {
         return name.replaceAll("[^A-Za-z0-9._-]|^\\.", "_");
     }

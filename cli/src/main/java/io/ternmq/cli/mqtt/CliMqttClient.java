@@ -194,7 +194,7 @@ public final class CliMqttClient implements AutoCloseable {
                 .strip();
     }
 
-    /** Sends a message, and waits only while too many are unacknowledged. */
+    /** Sends a message. Blocks only while too many earlier messages are unacknowledged. */
     public void publish(String topic, int qos, boolean retains, Map<String, String> properties, byte[] body) {
         while (inFlight >= inFlightMax) {
             settle(response());
@@ -256,8 +256,8 @@ public final class CliMqttClient implements AutoCloseable {
     }
 
     /**
-     * Waits for the next message. A rejection of the subscription is thrown here, because messages may precede its
-     * acknowledgement.
+     * Waits for the next message. Also throws if the subscription is rejected. That is detected here because messages
+     * may arrive before the SUBACK.
      *
      * @return null on timeout, or after a packet that is not a message
      */

@@ -34,7 +34,7 @@ final class RestMember implements QueueAccess.Member {
     /** The maximum long-poll time. It is short, so that {@link #wakeUp} need not interrupt a poll. */
     static final Duration WAIT_MAX = Duration.ofMillis(500);
 
-    /** How long the next program in a pipe may take to read a message before another member gets it. */
+    /** The lease duration. A message is redelivered if the next program in the pipe has not read it by then. */
     private static final String LEASE = "5m";
 
     private final RestConnection connection;

@@ -83,9 +83,7 @@ public final class RawArguments {
         }
     }
 
-    /**
-     * @throws UsageException if an argument that must be text is valid neither in UTF-8 nor in the locale's charset
-     */
+    /** @throws UsageException if an argument that must be text cannot be decoded as UTF-8 or in the locale's charset */
     public static List<String> texts(List<byte[]> words, Charset locale) {
         List<String> texts = new ArrayList<>();
         String option = "";

@@ -4,7 +4,7 @@ import java.io.File;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Detects a Windows console, which {@code tern.cmd} cannot do, and its code page. */
+/** Detects a Windows console and its code page. The launcher script {@code tern.cmd} cannot detect a console. */
 final class WindowsConsole {
     static final boolean IS_WINDOWS = File.separatorChar == '\\';
 

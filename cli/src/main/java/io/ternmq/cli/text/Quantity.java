@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  * @param what the kind of value for error messages: {@code a size} or {@code a duration}
  * @param min the minimum, in the smallest unit
  * @param max the maximum, in the smallest unit
- * @param zeroMeans what 0 stands for if 0 is accepted although it is outside the range, such as {@code no limit};
- *     empty if 0 is not special
+ * @param zeroMeans the special meaning of 0, such as {@code no limit}; empty for none. A special 0 is accepted even if
+ *     it is outside the range
  * @param units the accepted units, smallest first
  */
 public record Quantity(String what, long min, long max, String zeroMeans, List<Unit> units) implements ValueType<Long> {

@@ -2,7 +2,7 @@ package io.ternmq.cli.text;
 
 import java.util.regex.Pattern;
 
-/** Removes credentials from text that leaves an installation. */
+/** Removes credentials from text that will be shared with third parties. */
 public final class Redaction {
     private static final Pattern USER_INFO = Pattern.compile("://[^/\\s]*@");
 

@@ -8,7 +8,7 @@ public interface ValueType<T> {
     /** Parses a trimmed value. Returns empty if it does not meet the {@linkplain #expectation() expectation}. */
     Optional<T> parse(String text);
 
-    /** Returns the kind, unit and range in a few words, to follow "expected: ". */
+    /** Describes the valid values (kind, unit and range). Error messages show this text after "expected: ". */
     String expectation();
 
     /** Returns extra help for a rejected value, such as the accepted units; empty if there is none. */

@@ -181,8 +181,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Sends another node a request that concerns the key with which user secrets are encrypted. The request is
-     * encrypted in transit only if inter-node TLS is enabled. Blocks for up to two seconds.
+     * Asks another node to compare or share the encryption key for user secrets. The request is encrypted in transit
+     * only if inter-node TLS is enabled. Blocks for up to two seconds.
      *
      * @return null if that node runs an older version
      */

@@ -73,7 +73,7 @@ public record Account(
         if (sealedSecret != null) {
             fields.put("secret", sealedSecret);
         }
-        // MQTT grants have their own field, which a node of an earlier version ignores instead of failing to parse it.
+        // MQTT grants go in a separate field, because older versions cannot parse them but ignore unknown fields.
         for (Grant grant : grants) {
             fields.merge(
                     grant.kind() == Grant.Kind.MQTT ? "mqtt" : "grants",

@@ -21,8 +21,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for changing users. Hashing and encryption happen beforehand, on any thread, because methods that take an
- * edit may run on the shard thread.
+ * The rules for changing users. Methods that take a {@code SettingStore.Edit} may run on the shard thread, so the slow
+ * hashing and encryption are done beforehand, on any thread.
  */
 public final class AccountRecords {
     /** The maximum number of users. The same limit applies separately to tokens. */
@@ -84,8 +84,8 @@ public final class AccountRecords {
     }
 
     /**
-     * Encrypts a secret that does not belong to a user, with the key that also encrypts the users' secrets. Creates
-     * the key if there is none yet.
+     * Encrypts a secret that does not belong to a user. Uses the same key as for user secrets. Creates the key if there
+     * is none yet.
      *
      * @param context names what the secret belongs to; must contain a {@code /}, so that it cannot equal a user name
      * @throws RejectedException if this node lacks the key of the users' secrets, or if no user has a secret yet and
@@ -131,7 +131,7 @@ public final class AccountRecords {
                             + " (expected: the one that the secrets of other users were encrypted with)");
         }
         if (known == null) {
-            keys.requireOnAllNodes(); // otherwise logins and alerts would fail after a failover
+            keys.requireOnAllNodes(); // a node without the key would fail logins and alerts once it leads
         }
         return box;
     }

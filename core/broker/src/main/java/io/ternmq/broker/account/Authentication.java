@@ -88,8 +88,8 @@ public final class Authentication implements Authenticator {
     }
 
     /**
-     * Evicts a cached user whose secret could not be decrypted, if the right key is available now. The key file may be
-     * copied to a node while the node is running.
+     * Evicts a user from the cache if decrypting the user's secret failed earlier and the right key is now available.
+     * An operator may add the key file while the node is running.
      */
     private void retryUnreadableSecret(String name) {
         CachedUser user = cache.get(name);
@@ -223,7 +223,7 @@ public final class Authentication implements Authenticator {
             }
             return null;
         }
-        if (before != null && before.text.equals(text)) { // fast: the same String while the user is unchanged
+        if (before != null && before.text.equals(text)) { // fast: usually the same String instance
             return before.account.enabled() ? before : null;
         }
         CachedUser now = new CachedUser(name, text, this::secret);
@@ -254,7 +254,7 @@ public final class Authentication implements Authenticator {
         byte[] secret(Account account);
     }
 
-    /** A user with the values derived once per version of the account. Thread-safe. */
+    /** A user's account and the values derived from it, cached until the account changes. Thread-safe. */
     private static final class CachedUser {
         private final SettingKey key;
         private final String text;

@@ -112,8 +112,8 @@ public final class LoginThrottle {
     }
 
     /**
-     * Evicts old entries, or all entries if the table is still full. An attacker would need many addresses to fill the
-     * table and so clear it.
+     * Evicts old entries, or all entries if the table is still full. An attacker could reset the throttle by filling
+     * the table, but would need many addresses.
      */
     private void evict(long nowMs) {
         records.values().removeIf(record -> nowMs - record.lastMs > EXPIRY_MS && record.unreported == 0);

@@ -46,7 +46,7 @@ public final class AdminExecutor implements AutoCloseable {
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
 
-    /** Creates an executor whose requests create no groups implicitly. */
+    /** Creates an executor with group auto-creation disabled. */
     public AdminExecutor(Broker broker, ProduceOptions options, String brokerName) {
         this(broker, options, brokerName, new CreationRules(false, false));
     }
@@ -112,16 +112,16 @@ public final class AdminExecutor implements AutoCloseable {
     }
 
     /**
-     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early so that
-     * the task's classes get into the JVM's class data sharing (CDS) archive, which is recorded during a one-second
-     * server run.
+     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early, so that
+     * the task's classes get into the JVM's class data sharing (CDS) archive. That archive is recorded during a
+     * one-second server run.
      */
     public void schedulePeriodic(long periodMs, Consumer<AdminService> work) {
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
                         work.accept(new AdminService(Principal.OWNER, shared));
-                    } catch (RuntimeException failure) { // otherwise the executor would cancel the task
+                    } catch (RuntimeException failure) { // an uncaught exception would cancel all later runs
                         if (!isStopped(failure)) {
                             LOG.warn(
                                     "A periodic admin task failed, retrying in {} ms: {}",

@@ -32,7 +32,7 @@ public final class AdminService {
         this.shard = shared.shard.of(principal);
     }
 
-    /** Returns the shard access after checking for the reader role. */
+    /** Checks that the caller has the reader role, and returns the {@code ShardAccess}. */
     private ShardAccess readAccess() {
         shard.principal().requireRead();
         return shard;

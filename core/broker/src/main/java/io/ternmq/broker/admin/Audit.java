@@ -35,7 +35,7 @@ final class Audit {
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {
-            // Control characters separate properties, so one in the key would fail the send and lose the audit entry.
+            // Control characters are property separators. A key that contains one would make the send fail.
             properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
         shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));

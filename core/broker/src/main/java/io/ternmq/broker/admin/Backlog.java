@@ -42,7 +42,7 @@ public final class Backlog {
      * @param ready messages waiting for delivery
      * @param inFlight messages delivered but not acknowledged
      * @param waitingMs the age of the oldest of these messages; 0 if there is none
-     * @param retentionPercent how close the first message to expire is to deletion, in percent of its retention
+     * @param retentionPercent the highest percentage of its retention that any of these messages has used up
      */
     public record Lag(String group, String topic, long ready, long inFlight, long waitingMs, int retentionPercent) {
         public boolean isRetry() {
@@ -159,8 +159,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns how close the message at the offset is to deletion, in percent of the retention time or size. Sizes are
-     * estimated from that message. Returns 0 for a compacted topic, which loses only superseded messages.
+     * Returns the percentage of the retention limit (time or size) that the message at the offset has used up. Sizes
+     * are estimated from that message. Returns 0 for a compacted topic, which loses only superseded messages.
      */
     private int retentionPercent(Topic topic, int queueNo, long offset, long end, long storedMs) {
         if (topic.isCompacted() || storedMs < 0 || shard.queues().copy(queueNo, offset, 1, entry) == 0) {

@@ -60,9 +60,8 @@ public final class Consumption {
     }
 
     /**
-     * Returns the topics in which the group has committed offsets and which it still consumes, namely its subscribed
-     * topics and retry topics. If no subscription is known, returns every topic in which the group has committed
-     * offsets.
+     * Returns the topics in which the group has committed offsets. If the group's subscriptions are known, only its
+     * subscribed topics and retry topics are included.
      */
     public List<String> consumed(String group) {
         ConsumerGroupView members = shard.membership().consumers(group);
@@ -86,7 +85,7 @@ public final class Consumption {
         return groups;
     }
 
-    /** Returns the topics of the map in which some group that is not listed for the topic has committed offsets. */
+    /** Given the expected groups of each topic, returns the topics in which any other group has committed offsets. */
     public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
         return shard.progress(progress -> {
             Set<String> topics = new TreeSet<>();

@@ -207,8 +207,8 @@ public final class DeadLetters extends Redrives {
     }
 
     /**
-     * Advances the floor, the offset below which all dead letters count as redriven, past dead letters that no longer
-     * exist or are marked as redriven. Their individual marks are then freed.
+     * Advances the floor past dead letters that are deleted or redriven, and drops their individual marks. The floor is
+     * the offset below which all dead letters count as redriven.
      */
     private void raiseFloor(Topic topic, RedriveMarks marks) {
         int queueNo = topic.queueNo(0);
@@ -228,8 +228,8 @@ public final class DeadLetters extends Redrives {
     }
 
     /**
-     * Returns the dead letter's original log position, which the redrive marks use. Per-topic retention may have moved
-     * it since.
+     * Returns the log position at which the dead letter was first stored. Redrive marks use this position, because
+     * per-topic retention may relocate the message.
      */
     private long firstPosition(int queueNo, long offset, long position) {
         MessageRecord moved = offset < shard.shard().queues().movedEnd(queueNo) ? read(queueNo, offset) : null;
@@ -325,8 +325,8 @@ public final class DeadLetters extends Redrives {
     }
 
     /**
-     * Loads the redrive marks. Resets their floor (the offset below which all dead letters count as redriven) if it
-     * was saved for a deleted queue of the same name.
+     * Loads the marks that record which dead letters were redriven. If the queue was recreated since the marks were
+     * saved, resets the offset below which all dead letters count as redriven.
      */
     private RedriveMarks marks(Topic topic) {
         String stored = shard.shard().catalog().setting(key(topic));

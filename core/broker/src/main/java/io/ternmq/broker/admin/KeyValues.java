@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * rejected because they may hold secrets. Admin threads only.
  */
 public final class KeyValues implements KeyValueAdmin {
-    /** Broker state that may be read. The broker parses these values at startup, so only it may write them. */
+    /** The namespaces that clients may read but not write, because the broker parses their values at startup. */
     private static final Set<String> READ_ONLY = Set.of("TERN_LANES", "TERN_QUEUE_LOCKS", "TERN_SHARDS", "TERN_TIME");
 
     private final ShardAccess shard;

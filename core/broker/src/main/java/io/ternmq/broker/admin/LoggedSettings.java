@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record LoggedSettings(ShardAccess shard) implements SettingStore {
 
     /**
-     * A setting may grow by this much without a memory check, so that users can be disabled, and their secrets
-     * replaced, even when the memory budget is exceeded.
+     * A setting may grow by this much without a memory check. This lets an operator disable a user or replace a secret
+     * even when the memory budget is exceeded.
      */
     private static final int UNCHECKED_GROWTH_BYTES = 512;
 

@@ -29,7 +29,7 @@ public final class MessageViews {
         return of(record, record.topic(), bodyBytesMax, broker);
     }
 
-    /** Copies a record as its consumer sees it: whole, and a retry under its original topic. */
+    /** Copies a record as a consumer sees it: the body is complete, and a retry message shows its original topic. */
     public static MessageView delivered(MessageRecord record, @Nullable String broker) {
         String topic = record.topic();
         String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;

@@ -336,8 +336,8 @@ public final class Messages implements MessageAdmin {
     }
 
     /**
-     * Reads the message originally stored at this log position, even if it has since been copied to another position
-     * or is a transactional (half) message.
+     * Reads the message originally stored at this log position. Also finds relocated messages and transactional (half)
+     * messages.
      *
      * @return false if the message no longer exists
      */

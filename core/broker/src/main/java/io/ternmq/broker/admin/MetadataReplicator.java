@@ -62,12 +62,14 @@ public final class MetadataReplicator {
                 .filter(topic -> Topics.purpose(topic.name()) == TopicAdmin.Purpose.NORMAL)
                 .forEach(topic -> put(admin, topic));
         source.groups().forEach(group -> put(admin, group));
-        // These versions were read before this call changed anything, so after a change the next call compares again.
+        // Save the versions from before the changes above. If anything changed, the next call compares again.
         seenSourceVersion = sourceVersion;
         seenTargetVersion = targetVersion;
     }
 
-    /** Returns whether a shard has applied the topic deletions up to that position of the metadata shard's log. */
+    /**
+     * Returns whether the target has applied all topic deletions up to the given position in the metadata shard's log.
+     */
     public static boolean hasDeletedTopicsTo(Catalog target, long position) {
         return replicatedPosition(target, TOPICS_DELETED) >= position;
     }
@@ -120,7 +122,7 @@ public final class MetadataReplicator {
         }
     }
 
-    /** Deletes the group but keeps its offsets; otherwise a recreated group could skip messages. */
+    /** Deletes the group but keeps its offsets. Without them, a recreated group could skip messages. */
     private static void deleteGroup(Decision decision, String name) {
         decision.state().groups().decideDelete(name).ifPresent(decision::append);
     }

@@ -121,7 +121,7 @@ public final class OffsetResets implements OffsetAdmin {
         }
     }
 
-    /** Members that read by offset would soon overwrite the new offset with their next commit. */
+    /** Rejects the reset if any member reads by offset, because its next commit would overwrite the new offset. */
     private void rejectIfOffsetReaders(String group) {
         ConsumerGroupView members = shard.membership().consumers(group);
         if (members != null && members.kind().fetch() != ConsumerKind.Fetch.LEASE) {

@@ -139,7 +139,7 @@ final class PartitionScan {
         at = isStuck ? at + 1 : result.nextOffset();
     }
 
-    /** Accepts records up to the first match and declines the following one. */
+    /** Examines one record. Returns false, which stops the read, if an earlier record has already matched. */
     private boolean examine(DirectBuffer buffer, int index, int length, long offset) {
         if (found != null || offset >= end) {
             return false;

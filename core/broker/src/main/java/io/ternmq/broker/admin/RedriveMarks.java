@@ -85,9 +85,8 @@ final class RedriveMarks {
     }
 
     /**
-     * Returns the offset of the fence, which is the last redriven message below the {@link #floor}; negative if there
-     * is none. If the queue still has that message, the floor belongs to this queue and not to a deleted one of the
-     * same name.
+     * Returns the offset of the last redriven message below the {@link #floor}; negative if there is none. If the queue
+     * still has that message, the queue has not been recreated and the floor is valid.
      */
     long fenceOffset() {
         return fenceOffset;
@@ -98,7 +97,7 @@ final class RedriveMarks {
         return fencePosition;
     }
 
-    /** Call when the fence does not match, which means that the queue was recreated. */
+    /** Call when the queue was recreated, which makes the saved floor offset invalid. */
     void resetFloor() {
         floor = 0;
         fenceOffset = NO_OFFSET;

@@ -52,7 +52,7 @@ record ResendRequest(
                 record.bornTimestamp());
     }
 
-    /** Returns a copy with changed properties and, unless null, a new body. */
+    /** Returns a copy with changed properties and a new body. A null {@code newBody} keeps the old body. */
     ResendRequest with(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
         Map<String, String> all = ResentProperties.edited(properties, changes);
         all.values().removeIf(String::isEmpty); // the log cannot store empty property values

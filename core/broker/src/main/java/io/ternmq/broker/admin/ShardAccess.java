@@ -43,7 +43,7 @@ public final class ShardAccess {
     private final Principal principal;
     private final ThreadLocal<ReadScratch> scratch;
 
-    /** Creates an access with owner permissions, for the server's own tasks. */
+    /** Creates an instance with all permissions, for the server's own tasks. */
     public ShardAccess(Broker broker) {
         this(broker, "", null);
     }

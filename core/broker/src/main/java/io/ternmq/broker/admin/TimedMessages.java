@@ -132,7 +132,7 @@ public final class TimedMessages implements TimerAdmin {
             throw unknown(handle);
         }
         if (deliverAt != null && deliverAt.toEpochMilli() == key.dueMs()) {
-            // Same delivery time. A copy would get the same timer key, and be cancelled together with the original.
+            // The time is unchanged. A rescheduled copy would share the original's timer key, and be cancelled with it.
             return;
         }
         shard.producer()

@@ -103,7 +103,7 @@ final class Traces {
         return OffsetMessageId.decode(message.offsetId()).position();
     }
 
-    /** Returns whether the group's committed offset has not yet passed this retry copy of the message. */
+    /** Returns whether this retry message is at or after the group's committed offset. */
     private boolean isAhead(String group, MessageView copy) {
         long next = shard.progress(all -> all.get(group, copy.topic(), copy.partition()));
         return copy.offset() >= next;

@@ -21,7 +21,7 @@ final class ClusterQueues {
             add(LOCAL, broker.readableQueues(topic));
             return;
         }
-        // the peers are sorted by shard number, and the one number missing among them belongs to this shard
+        // the peers are sorted by shard number; insert this shard at the gap in their numbers
         int number = 0;
         for (PeerShard peer : peers) {
             if (peer.number() > number && !brokers.contains(LOCAL)) {

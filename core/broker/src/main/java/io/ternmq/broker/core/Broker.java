@@ -127,7 +127,7 @@ public final class Broker implements AutoCloseable {
         return shard.timeMs();
     }
 
-    /** Returns how far {@link #timeMs} is ahead of a wall clock that was set back; 0 if it is not ahead. */
+    /** Returns how far {@link #timeMs} is ahead of the wall clock. This is 0 unless the wall clock was set back. */
     public long timeAheadMs() {
         return shard.timeAheadMs();
     }
@@ -211,7 +211,7 @@ public final class Broker implements AutoCloseable {
         return shard.memory();
     }
 
-    /** Notifies the watch of messages committed to its queues until it is closed. */
+    /** Registers a watch. It is notified of each commit to its queues until the watch is closed. */
     public void watch(QueueWatch watch) {
         shard.watch(watch);
     }
@@ -288,7 +288,7 @@ public final class Broker implements AutoCloseable {
         return FormerPosition.read(shard.reader(), shard.keys(), catalog(), position, sink, scratch);
     }
 
-    /** Removes members whose heartbeat timed out, and expired queue locks. */
+    /** Removes expired queue locks and members whose heartbeat timed out. */
     public void removeExpired() {
         membership.removeExpired();
         if (membership.locks().hasExpired()) {
@@ -302,9 +302,8 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Stops delivery by lease and waits until pending responses have been dispatched. Sends the shard two commands in
-     * turn, and waits at most a second for each. Call before closing connections: messages in a lost response would
-     * stay invisible for the whole lease.
+     * Stops delivery by lease, and waits up to two seconds until pending responses have been dispatched. Call before
+     * closing connections: messages in a lost response would stay invisible for the whole lease.
      */
     public void stopDelivery() {
         // The shard dispatches responses at the end of a batch, so all have been sent once the second command

@@ -4,7 +4,7 @@ import io.ternmq.protocol.naming.Names;
 
 /** The auto-creation settings. */
 public record CreationRules(boolean topics, boolean groups) {
-    /** Returns whether the named group is auto-created. The groups of RocketMQ's tools always are. */
+    /** Returns whether the named group is auto-created. Always true for the groups of RocketMQ's tools. */
     public boolean groups(String name) {
         return groups || Names.isSystemGroup(name);
     }

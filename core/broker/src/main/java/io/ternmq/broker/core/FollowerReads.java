@@ -34,7 +34,7 @@ public final class FollowerReads {
      * @param node its broker address for that shard
      * @param port the port for reads of that shard
      * @param followedShards a bit mask of the shards of which the node is a follower
-     * @param lagMin the minimum number of unread messages in a queue for the node to serve its consumer
+     * @param lagMin the node serves only consumers that lag by at least this many messages in a queue
      * @param position the log position up to which it can read; 0 if it cannot read
      * @param servedCount the messages that it has read for consumers since its previous offer
      */
@@ -50,13 +50,13 @@ public final class FollowerReads {
             return (address(portOffset).hashCode() & 0x7FFF) << 1 | 1;
         }
 
-        /** @param portOffset the wanted shard's port numbers minus those of this offer's shard */
+        /** @param portOffset the distance from this offer's port to the port of the wanted shard */
         public String address(int portOffset) {
             return host + ":" + (port + portOffset);
         }
     }
 
-    /** @param isInSync whether the node has reached the position that the leader had at the node's previous offer */
+    /** @param isInSync whether the node has caught up with the leader's log position as of the previous offer */
     private record Standing(Offer offer, boolean isInSync, long leaderPosition, long timeMs, long servedCount) {}
 
     FollowerReads(LongSupplier nowMs, LongSupplier leaderPosition) {

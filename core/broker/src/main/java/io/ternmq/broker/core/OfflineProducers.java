@@ -48,7 +48,7 @@ final class OfflineProducers {
         boolean wasOffline = known != null && nowMs - known.untilMs <= 2 * intervalMs;
         long sinceMs = known != null && wasOffline ? known.sinceMs : nowMs;
         offline.put(key, new OfflinePeriod(sinceMs, nowMs));
-        // Half an interval must pass, because another of the producer's messages may be checked right after the first.
+        // Require half an interval offline: checks for two messages of one producer may come in quick succession.
         return wasOffline && nowMs - sinceMs >= intervalMs / 2;
     }
 

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record
- * counts as cached if it was written since startup and its distance from the end of the log is at most one eighth of
- * the machine's memory size. Thread-safe.
+ * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record counts
+ * as cached if it was written since startup and is near the end of the log. The maximum distance is one eighth of the
+ * machine's memory size. Thread-safe.
  */
 public final class PageCache {
     private static final int SHARE_OF_MEMORY = 8;

@@ -29,8 +29,8 @@ public final class QueueOwnership {
     }
 
     /**
-     * Returns the claim on the queue that the connection's member needs in order to pull, even if the member does not
-     * hold that claim yet. Returns null if the member needs no claim.
+     * Returns the ownership claim that a member must hold to pull from the queue; null if it needs none. The member may
+     * not hold the returned claim yet.
      */
     public @Nullable QueueClaim claim(String group, String topic, int queueId, Connection connection) {
         QueueClaim known = shard.claims().find(group, topic, queueId);
@@ -81,7 +81,7 @@ public final class QueueOwnership {
         return commit(offset, claim, outcome);
     }
 
-    /** Returns the commit command for an offset piggybacked on a pull, which already counts as a heartbeat. */
+    /** Returns a command that commits an offset piggybacked on a pull. The pull has already counted as a heartbeat. */
     public Command commit(CommittedOffset offset, @Nullable QueueClaim claim, Outcome<CommittedOffset> outcome) {
         if (claim == null) {
             return StateCommands.commitOffset(offset, outcome);

@@ -50,9 +50,9 @@ public final class RemoteReaders implements Readers {
     }
 
     /**
-     * Lets the running task finish and drops queued ones. Does not interrupt the thread. If this node has gained a
-     * replica of the shard since the task was submitted, the task reads a local file channel, and an interrupt would
-     * close that channel.
+     * Lets the running task finish and drops queued ones. Does not interrupt the thread, because that would close any
+     * file channel that the task is reading. A task reads local files if this node has gained a replica in the
+     * meantime.
      */
     @Override
     public void close() {

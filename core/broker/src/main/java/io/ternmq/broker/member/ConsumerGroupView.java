@@ -20,8 +20,8 @@ public record ConsumerGroupView(
 
     /**
      * Returns the sorted ids of the clients among which the group's queues are divided. Clients that connect through
-     * the external address see the queues of all shards as one broker's, with different queue ids. Mixing them with
-     * other members would leave queues unread, so they are included only if the group has no other members.
+     * the external address see the queues of all shards as one broker's, with different queue ids. Mixing such clients
+     * with other members would leave queues unread. They are therefore included only if the group has no other members.
      */
     public static List<String> sharingIds(List<Member> members) {
         boolean allMerged =

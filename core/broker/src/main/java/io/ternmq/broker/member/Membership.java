@@ -342,8 +342,8 @@ public final class Membership {
     }
 
     /**
-     * Chooses which of two producers with the same client id receives replies. Replies are addressed by client id, so
-     * a different user must not take over the id of a connected producer.
+     * Chooses which of two producers with the same client id receives replies. The connected producer keeps the id if
+     * the new one is a different user, so that replies cannot be stolen.
      */
     private static Member replyTarget(Member present, Member joining) {
         String owner = present.principal().name();

@@ -16,7 +16,7 @@ public final class Pollers {
     /** A poller remains a member for this long after its last request ended, in milliseconds. */
     public static final long TIMEOUT_MS = 60_000;
 
-    /** Beyond this count the least recently seen poller is no longer listed; it can still consume. */
+    /** The maximum number of listed pollers. The least recently seen one is evicted, but can still consume. */
     static final int COUNT_MAX = 4_096;
 
     private static final int CLIENT_ID_CHARS_MAX = 255;

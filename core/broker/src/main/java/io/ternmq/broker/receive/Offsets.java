@@ -53,9 +53,9 @@ public final class Offsets {
     }
 
     /**
-     * Returns whether a new group starts at the queue's first message regardless of the group's start setting. As in
-     * RocketMQ, that happens only while the first message still exists and is recent. A group that joins a busy topic
-     * late therefore does not receive the whole backlog.
+     * Returns whether the queue's first message still exists and is recent. If so, a new group starts at that message
+     * regardless of its start setting, as in RocketMQ. The limit to recent messages keeps a late group from receiving
+     * the whole backlog of a busy topic.
      */
     public boolean isFirstMessageRecent(String topicName, int queueId) {
         Topic topic = shard.catalog().topic(topicName);

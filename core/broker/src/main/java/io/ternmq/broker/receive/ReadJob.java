@@ -202,8 +202,8 @@ final class ReadJob {
     }
 
     /**
-     * Applies back-pressure: as unread responses pile up, for this client or for all, reads get smaller and finally
-     * pause.
+     * Applies back-pressure. Reads get smaller and finally pause as unread responses fill the client's memory limit or
+     * the global limit.
      */
     private boolean checkMemory() {
         long availableBytes = client.memory().availableBytes();
@@ -364,8 +364,8 @@ final class ReadJob {
 
     /**
      * Handles an offset past the end of the queue. Such an offset comes from a deleted queue of the same name, or from
-     * a truncated log. A member continues at the end only if its group has a committed offset in this queue. Without
-     * one it starts at offset 0, so that it does not miss the existing messages.
+     * a truncated log. If the group has a committed offset in this queue, the member continues at the end. If not, the
+     * member starts at offset 0, so that it does not miss the existing messages.
      */
     private void onOffsetPastEnd() {
         long maxOffset = queues().maxOffset(queueNo);

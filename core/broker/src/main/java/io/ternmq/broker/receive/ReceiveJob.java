@@ -34,7 +34,7 @@ final class ReceiveJob {
     /** The number of times that a request without a long poll tries to find matching messages. */
     private static final int TRIES_MAX = 64;
 
-    /** The delay until messages that could not be delivered become visible again. */
+    /** How long a message stays invisible after its delivery has failed. */
     private static final long RELEASE_DELAY_MS = 1_000;
 
     private final ConsumeService consumeService;
@@ -234,8 +234,8 @@ final class ReceiveJob {
         try {
             broker().authorizer().requireDeliver(principal, request.topic(), request.group());
         } catch (RejectedException rejection) {
-            // Release all leases, so that messages which this request's filter skipped are not acknowledged for the
-            // group. This does not count as a delivery attempt.
+            // Release all leases without counting a delivery attempt. A rejected request must not acknowledge the
+            // messages that its filter skipped.
             returned(poll).releaseAll(0);
             response.discard();
             response.onRejected(rejection);

@@ -86,7 +86,7 @@ public final class SettlementService {
         BatchResults(int count, Callback<List<Settlement.Result>> callback) {
             this.settled = new Settlement.Result[count];
             this.callback = callback;
-            // the extra count is removed after all commands are submitted, so the callback cannot run before that
+            // the + 1 holds back the callback until all commands are submitted
             this.remaining = count + 1;
         }
 

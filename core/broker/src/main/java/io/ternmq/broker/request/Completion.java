@@ -9,7 +9,7 @@ public interface Completion {
     /** Called on the same loop if {@link #finish} threw, to notify the client. Does nothing by default. */
     default void failed() {}
 
-    /** Returns this step with the given action in place of {@link #failed}. */
+    /** Returns a completion like this one, whose {@link #failed} runs the given action instead. */
     default Completion otherwise(Runnable whenFailed) {
         Completion step = this;
         return new Completion() {

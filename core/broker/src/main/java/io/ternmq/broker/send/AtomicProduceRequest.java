@@ -3,7 +3,7 @@ package io.ternmq.broker.send;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.command.AppendRule;
 
-/** A request for a single message, undelayed or timed, that is stored atomically with other changes. */
+/** A request to store one message atomically with other changes. The message may have a delivery time. */
 public interface AtomicProduceRequest extends ProduceRequest {
     AppendRule alongside();
 }

@@ -72,7 +72,7 @@ final class Placement {
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
-        // only schedules supply a rule of their own; it already prevents duplicates, so deduplication is skipped
+        // Only a schedule supplies its own AppendRule. That rule prevents duplicates, so deduplication is skipped.
         AppendRule alongside = writer.alongside();
         AppendRule rule =
                 alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;
@@ -81,8 +81,8 @@ final class Placement {
 
     /**
      * Adds deduplication to the rule. If the topic has a deduplication window, messages are deduplicated by message
-     * id, including delayed messages. Otherwise only a cluster deduplicates, and only sends that are retried after a
-     * lost response.
+     * id, including delayed messages. Without a window, a cluster deduplicates only the sends that are retried after a
+     * lost response, and a standalone server deduplicates nothing.
      *
      * @param message the last message that the writer encoded
      */

@@ -88,7 +88,7 @@ final class RecordWriter {
         return new EncodedMessage(view, at, length, properties.tagHash(), keyHashes);
     }
 
-    /** Like {@link #write}, for a parsed message that similar ones may follow. */
+    /** Like {@link #write}, and keeps the parsed message as a template for later messages with similar properties. */
     EncodedMessage writeAsTemplate(UnsafeBuffer view, int at, int length) {
         EncodedMessage message = write(view, at, length, true);
         if (template == null) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * would reach only half of the partitions of each topic. Thread-safe; takes no lock for a known name.
  */
 public final class RoundRobin {
-    /** Beyond this many names all counters are dropped. */
+    /** The maximum number of counters. When it is exceeded, all counters are dropped. */
     static final int NAMES_MAX = 4_096;
 
     private final Map<String, AtomicInteger> counters = new ConcurrentHashMap<>();

@@ -63,7 +63,7 @@ public final class PastTotals {
         return today;
     }
 
-    /** Returns the totals at the local midnight that began yesterday. */
+    /** Returns the totals at the start of yesterday, in local time. */
     public synchronized Sample atPreviousMidnight() {
         return yesterday;
     }

@@ -79,7 +79,7 @@ public final class Traffic {
         return sendLatencies;
     }
 
-    /** Returns the histogram of the age of the oldest message in each response to a consumer. */
+    /** Returns the delivery latency histogram. Each sample is the age of the oldest message in one response. */
     public Latencies deliveryLatencies() {
         return deliveryLatencies;
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param shardDirectory directory of the shard's log
  * @param ports the listener ports, in the same order on all nodes
  * @param identity the inter-node TLS identity; null without TLS
- * @param electionTimeoutMs a leader is replaced after half to all of this time without a heartbeat; 200 to 60,000
+ * @param electionTimeoutMs the maximum election timeout, 200 to 60,000; the minimum timeout is half of this value
  * @param shard the shard's configuration
  */
 public record ClusterSettings(

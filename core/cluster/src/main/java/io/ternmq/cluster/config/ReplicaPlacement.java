@@ -74,8 +74,8 @@ public record ReplicaPlacement(List<List<NodeAddress>> members) {
     }
 
     /**
-     * Moves one leadership from a busy node to a node that leads at least two shards fewer, possibly through
-     * intermediate nodes that each give up one shard and take another.
+     * Moves one leadership from a busy node to a node that leads at least two fewer shards. The move may pass through a
+     * chain of nodes, each of which gives up one shard and takes another.
      *
      * @return whether such a node was found
      */

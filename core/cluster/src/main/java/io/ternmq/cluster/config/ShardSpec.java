@@ -48,8 +48,8 @@ public record ShardSpec(int number, ClusterLayout layout, long inSyncMs) {
     }
 
     /**
-     * Returns the nodes in order of leader preference, for a cluster in which every node has every shard. With this
-     * order, the numbers of shards that the nodes lead differ by at most one, even while one node is down.
+     * Returns the nodes in order of leader preference, for a cluster in which every node has every shard. This order
+     * keeps the nodes' leader counts within one of each other, even while one node is down.
      *
      * @param nodes the same set on all nodes, in any order
      */

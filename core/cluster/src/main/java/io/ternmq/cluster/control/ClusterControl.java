@@ -184,7 +184,7 @@ public final class ClusterControl implements AutoCloseable {
 
     /**
      * Asks the current leader to transfer leadership to the target, and returns that leader's term. Returns a negative
-     * number if no transfer began, for example because no node other than the target is serving as leader.
+     * number if no transfer began, for example because there is no leader or the target already is the leader.
      */
     private long requestTransfer(RaftPeer target) {
         try {

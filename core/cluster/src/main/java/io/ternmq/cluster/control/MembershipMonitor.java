@@ -56,8 +56,8 @@ public final class MembershipMonitor implements AutoCloseable {
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             try {
                 NodeStatus status = peers.status(other.getId());
-                // The index check rules out a stale leader that does not yet know it was replaced: such a leader has no
-                // entry newer than this node's last entry.
+                // The index check rules out a deposed leader that still claims to lead. Such a leader has no entries
+                // newer than this node's.
                 boolean isLeader = status.serves() && status.applied().index() > lastIndex.getAsLong();
                 RaftGroup now = isLeader ? peers.group(other.getId()) : null;
                 if (now != null && now.getPeer(current.own()) == null) {

@@ -64,7 +64,7 @@ public final class ReplicaBalancer implements AutoCloseable {
         leaderSinceMs = Math.min(leaderSinceMs, clock.time());
         ReplicaPlacement now = placement.get();
         if (now.equals(ReplicaPlacement.UNKNOWN) || clock.time() - leaderSinceMs < Observers.HEARTBEAT_TIMEOUT_MS) {
-            return; // some nodes may not have discovered this leader yet
+            return; // a new leader may not have heard from all live nodes yet
         }
         ReplicaMove move = ReplicaMove.next(now, alive.get(), layout.get().replicas());
         if (move == null) {

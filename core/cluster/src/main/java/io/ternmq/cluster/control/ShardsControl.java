@@ -51,7 +51,8 @@ public final class ShardsControl implements AutoCloseable {
     }
 
     /**
-     * Returns whether a node has finished joining. With a replication factor, its replicas are assigned later.
+     * Returns whether a node has finished joining. Always true if a replication factor is set, because the node then
+     * gets its replicas later.
      *
      * @param node its address for the metadata shard
      */

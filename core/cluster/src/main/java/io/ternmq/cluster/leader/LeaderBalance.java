@@ -12,8 +12,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on the leader whether to transfer leadership to the shard's preferred leader, so that leaders are spread
- * over the in-sync nodes. Single-threaded.
+ * Decides whether the current leader should transfer leadership to the shard's preferred leader. This spreads the
+ * leaders over the in-sync nodes. Single-threaded.
  */
 public final class LeaderBalance {
     private static final long INTERVAL_MS = 500;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the leader for its client ports and for whether it is serving. Polling continues even after a leader is found.
- * Otherwise two nodes that each consider the other the leader would proxy connections to each other in a loop.
+ * If it stopped, two nodes could each mistake the other for the leader and proxy connections in a loop.
  */
 public final class LeaderMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
@@ -31,7 +31,7 @@ public final class LeaderMonitor implements AutoCloseable {
     private static final long RESPONSE_TIMEOUT_MS = 300;
 
     /**
-     * The upper limit of the poll timeout, which doubles after each timeout while no leader is known. Without the
+     * The maximum poll timeout. While no leader is known, the timeout doubles each time it expires. Without the
      * doubling, a node that is too busy to connect within the short timeout would never find its leader.
      */
     private static final long SEARCH_TIMEOUT_MS_MAX = 2_400;
@@ -95,8 +95,7 @@ public final class LeaderMonitor implements AutoCloseable {
             notifyListener(status.serves() ? new ServingNode(host, status.ports()) : null);
             nextMs = clock.time() + (status.serves() ? POLL_INTERVAL_MS : 0);
         } catch (IOException e) {
-            // The polled node may just be busy, so proxied connections stay open as long as that node remains the
-            // leader.
+            // The leader may just be busy, so its proxied connections are not closed here.
             LOG.debug("The leader does not respond", e);
             rounds.disconnect();
             nextMs = 0;

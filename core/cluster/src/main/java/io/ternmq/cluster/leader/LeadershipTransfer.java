@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers leadership from this node to another one. Replica thread, except where noted. */
+/** Transfers leadership from this node to another one. Call it on the replica thread, except where noted. */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
     private static final long ANNOUNCE_MS_MAX = 500;
@@ -104,8 +104,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Notifies the followers so that they keep new clients waiting and can log the reason; Ratis does not report why
-     * the leader changed.
+     * Announces the transfer to the followers, so that they make new clients wait for the next leader. It also lets
+     * them log why the leader changed, which Ratis does not report.
      *
      * @return the followers that reject the connection
      */

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** Logs why this node finds no leader, once per outage, with the state of each peer. Single-threaded; may block. */
 final class MissingLeader {
     private static final Logger LOG = LoggerFactory.getLogger(MissingLeader.class);
-    /** How long no leader must be known before that is logged. Longer than any election takes. */
+    /** A missing leader is logged after this time, which is longer than any election. */
     private static final long MISSING_MS = 10_000;
 
     private static final long RESPONSE_TIMEOUT_MS = 1_000;

@@ -8,7 +8,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the replicas that may run an older version, one that does not report a {@link NodeStatus.Phase}. */
+/** Finds the replicas that may run an older version. Older versions report no {@link NodeStatus.Phase}. */
 public final class OlderReplicas {
     private OlderReplicas() {}
 

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>A cluster is bootstrapped only if none of its nodes knows of an existing cluster. This matters for a node whose
  * disk was replaced: it must neither bootstrap a second cluster nor vote as if it still had its Raft state.
  *
- * <p>A node with existing data bootstraps alone, and the other nodes join it. Raft does not know about that data and
- * could otherwise elect an empty node.
+ * <p>A node with existing data bootstraps alone, and the other nodes join it. If they bootstrapped together, Raft could
+ * elect an empty node, because it does not know about that data.
  */
 public final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -112,8 +112,8 @@ public final class ClusterBootstrap {
             for (NodeAddress node :
                     others.stream().filter(node -> !ready.contains(node)).toList()) {
                 try {
-                    // Ask for the data before the Raft group. A node stops reporting its data once it has a group, and
-                    // the request that follows then finds that group.
+                    // Query the log fingerprint first and the Raft group second. A node that has just joined a group
+                    // reports no fingerprint, but the second query then finds its group.
                     String there = PeerRpc.DATA.call(node, settings.identity());
                     RaftGroup running = joinable(node);
                     if (running != null) {
@@ -135,7 +135,7 @@ public final class ClusterBootstrap {
                 ready.clear();
             }
             if (difference != null) {
-                if (++differsFor == MISMATCH_ROUNDS) { // delayed, so that the other node detects the mismatch too
+                if (++differsFor == MISMATCH_ROUNDS) { // fail late, so that the other node sees the mismatch too
                     throw new DifferentSettingsException(difference);
                 }
             } else if (isUnanimous && (data.isEmpty() || data.firstKey().equals(settings.own()))) {

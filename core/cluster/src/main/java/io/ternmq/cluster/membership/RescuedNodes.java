@@ -30,8 +30,8 @@ public final class RescuedNodes {
     private RescuedNodes() {}
 
     /**
-     * Checks that no other member was rescued and now continues the same log in a new cluster. An unrelated cluster at
-     * a member's address has a different log id, and is ignored like an unreachable node.
+     * Throws if another member went through forced recovery (rescue) and now continues the same log in a new cluster.
+     * An unrelated cluster at a member's address has a different log id, and is ignored like an unreachable node.
      */
     public static void requireNoneAmong(ClusterSettings settings, RaftGroup group, long logId)
             throws DifferentSettingsException {
@@ -62,8 +62,8 @@ public final class RescuedNodes {
     }
 
     /**
-     * Checks that a running group is not the group that this node left when it was rescued. If the node joined that
-     * group, it would either have its rescued log replaced or wait for a quorum that no longer exists.
+     * Prevents this node from rejoining the Raft group that it left in a forced recovery (rescue). In that group, the
+     * node would either lose its recovered log or wait for a quorum that no longer exists.
      */
     public static void requireNotLeft(ClusterSettings settings, RaftGroup running) throws IOException {
         Path directory = settings.directory().toAbsolutePath();

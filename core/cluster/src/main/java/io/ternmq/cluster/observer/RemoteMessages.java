@@ -51,8 +51,8 @@ public final class RemoteMessages implements AutoCloseable {
         try {
             ByteBuffer response = send(PeerMessagePages.request(from, wanted.names()));
             long responseEnd = response.getLong();
-            // If the selection changed after the request was sent, stop at the position known before the request.
-            // Later messages may belong to a newly subscribed topic that the response lacks.
+            // If the subscribed topics changed during the request, the response may lack messages of a new topic. In
+            // that case, advance only to the position that was known before the request.
             long end = version == wanted.version() ? responseEnd : Math.min(responseEnd, before);
             PeerMessagePages.read(response, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {

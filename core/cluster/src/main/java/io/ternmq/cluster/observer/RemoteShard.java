@@ -79,7 +79,7 @@ public final class RemoteShard implements AutoCloseable {
     }
 
     /**
-     * Blocks until the catalog is known. Without the metadata shard's catalog, other shards would know no users.
+     * Blocks until the catalog is known. The other shards need the metadata shard's catalog to authenticate users.
      *
      * @throws IOException if this node is stopped first
      */

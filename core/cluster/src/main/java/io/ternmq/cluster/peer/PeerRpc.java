@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 public enum PeerRpc {
     /** Returns the node's bootstrap configuration: {@code BootstrapConfig}. */
     TERMS("io.ternmq.Founding", "Terms"),
-    /**
-     * For a shard of which the node has no replica, returns the nodes that do have a replica: {@code NodeMembership}.
-     */
+    /** Asks a node without a replica which nodes have one. The response is a {@code NodeMembership}. */
     MEMBERS("io.ternmq.Shard", "Members"),
     /** Requests the node to add a replica: it starts copying the shard and reports its state. */
     TAKE("io.ternmq.Replica", "Take"),

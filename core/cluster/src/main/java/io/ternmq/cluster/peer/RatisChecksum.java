@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the same, but Ratis' own implementation looks up every byte in a table.
  *
  * <p>Ratis creates a checksum for each segment, and has no setting for it. Its log writer calls this metrics object
- * just before it writes each entry, so that call replaces the checksum, on the writer's thread.
+ * just before it writes each entry. This class uses that call as a hook to replace the checksum on the writer's thread.
  */
 final class RatisChecksum extends SegmentedRaftLogMetrics {
     private final Object writer;

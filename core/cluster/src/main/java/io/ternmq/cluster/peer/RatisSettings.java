@@ -43,8 +43,8 @@ public final class RatisSettings {
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
     /**
-     * The interval between Ratis snapshots. Each one purges the Raft entries that {@code RaftLogRetention} does not
-     * retain.
+     * The interval between Ratis snapshots. Each snapshot purges Raft entries, as far as {@code RaftLogRetention}
+     * allows.
      */
     private static final long SNAPSHOT_EVERY_BATCHES = 32;
 
@@ -124,10 +124,9 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
         RaftServerConfigKeys.Log.setLogMetadataEnabled(
                 properties,
-                // With log metadata enabled, a metadata entry would follow each batch. The next setting concerns a
-                // batch that is resent while it is still being written: the batch is then acknowledged only when that
-                // write completes, not while it is only in memory.
+                // With log metadata enabled, a metadata entry would follow each batch.
                 false);
+        // If a batch is resent while it is still being written, acknowledge it only after that write completes.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
@@ -135,7 +134,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(
                 properties, false); // the shard's log is the snapshot
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
-                properties, TimeDuration.valueOf(0, MS)); // otherwise every batch is delayed
+                properties, TimeDuration.valueOf(0, MS)); // any wait would delay every batch
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);

@@ -56,8 +56,8 @@ public final class RatisThreads {
         // Ratis blocks the caller until this executor has run the task, so a separate thread has no benefit.
         write(member, "clientExecutor", new BorrowedExecutor(Runnable::run));
 
-        // A follower chains its appends on this future. Each stage only submits the append to the server executor, but
-        // on one or two cores the default executor would start a thread for it.
+        // A follower chains its appends on this future. The stages run inline, since they only submit a task. On one or
+        // two cores, the default executor would start a new thread for each stage.
         var first = new InlineFuture<Void>();
         first.complete(null);
         write(read(member, "appendLogTermIndices", Object.class), "future", new AtomicReference<>(first));

@@ -246,8 +246,8 @@ public final class LeaderProxy implements AutoCloseable {
     }
 
     /**
-     * Connects to the leader. If there is no leader, waits for an election to produce one, for about as long as
-     * clients wait for a response.
+     * Connects to the leader. If there is none, waits for an election. The wait is limited to about a client's request
+     * timeout.
      */
     private void connect(Channel client, int portIndex, long waitedMs) {
         ServingNode node = leader.get();
@@ -295,8 +295,7 @@ public final class LeaderProxy implements AutoCloseable {
         var pair = new ProxyConnection(client, server);
         proxied.put(pair, node);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
-        // Checked only after the connection was registered. A leader change after this check then finds the connection
-        // and closes it.
+        // Check the leader after registering the connection, so that any later leader change closes the connection.
         if (node.equals(leader.get())) {
             pair.begin(client.pipeline().get(WaitingClient.class));
         } else {

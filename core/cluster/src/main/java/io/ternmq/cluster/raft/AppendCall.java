@@ -41,7 +41,7 @@ final class AppendCall extends ClientCall<AppendEntriesRequestProto, AppendEntri
     private static final int WAITING_COUNT_MAX = 2;
 
     /**
-     * How long the follower may take to send its first frame, and to send its last responses after the call has ended.
+     * The timeout for the follower's first frame. It also applies to outstanding responses after the call has ended.
      */
     private static final long TIMEOUT_S = 10;
 

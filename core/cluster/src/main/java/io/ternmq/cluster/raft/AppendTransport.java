@@ -115,7 +115,7 @@ public final class AppendTransport {
         RatisThreads.write(proxies, "createProxy", intercepted);
     }
 
-    /** Returns whether every other member supports compact batches, according to its last response to this process. */
+    /** Returns whether all other members have reported to this process that they support compact batches. */
     boolean areAllUpgraded(RaftServer.Division member) {
         for (RaftPeer peer : member.getRaftConf().getCurrentPeers()) {
             if (!peer.getId().equals(member.getId()) && !upgraded.contains(peer.getId())) {

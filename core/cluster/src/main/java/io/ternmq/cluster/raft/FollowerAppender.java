@@ -57,8 +57,8 @@ final class FollowerAppender extends GrpcLogAppender {
     }
 
     /**
-     * Skips the wake-up if there is nothing to send. Ratis calls this for each response and each change of a commit
-     * index, so most calls need none.
+     * Skips the wake-up if there is nothing to send. That is the usual case, because Ratis calls this for each response
+     * and each change of a commit index.
      */
     @Override
     public void notifyLogAppender() {

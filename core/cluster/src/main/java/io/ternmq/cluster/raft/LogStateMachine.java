@@ -165,8 +165,8 @@ public final class LogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Records the term for {@link #notifyLeaderReady}, which follows immediately on a new leader: a leader starts its
-     * term with a configuration entry.
+     * Records the term for {@link #notifyLeaderReady}. A new leader starts its term with a configuration entry, so
+     * Ratis calls this method just before that one.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {

@@ -1,8 +1,9 @@
 package io.ternmq.cluster.raft;
 
 /**
- * Decides which Raft entries may be purged once the shard's log has them on disk. The newest {@value #COUNT_MAX}
- * entries, up to {@value #BYTES_MAX} bytes, are retained for followers that were briefly offline. Single-threaded.
+ * Decides which Raft entries may be purged after they have been flushed to the shard's log. The newest
+ * {@value #COUNT_MAX} entries, up to {@value #BYTES_MAX} bytes, are retained for followers that were briefly offline.
+ * Single-threaded.
  */
 final class RaftLogRetention {
     static final int COUNT_MAX = 512;

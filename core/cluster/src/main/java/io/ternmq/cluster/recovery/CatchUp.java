@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies log entries that Ratis fails to replicate. If the next entry that a follower needs is the oldest entry that
- * the leader still has, Ratis never sends that entry, because AppendEntries must name the preceding entry. Such a
- * follower fetches the missing data from another node, and then restarts Ratis from the end of the fetched data.
+ * Copies log entries that Ratis fails to replicate. Ratis cannot send the leader's oldest retained entry, because
+ * AppendEntries must name the entry before it. A follower that needs this entry next fetches the missing data from
+ * another node, and then restarts Ratis from the end of the fetched data.
  */
 public final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

@@ -15,8 +15,8 @@ public final class LogRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
 
     /**
-     * The largest range that is repaired online. With a larger corrupt range, the segment counts as lost. The segment
-     * is then copied in full from another replica when this node is restarted without that segment.
+     * The largest range that is repaired online. A larger range needs a manual repair: the operator removes the corrupt
+     * data and restarts the node, which then copies it from another replica.
      */
     private static final long BYTES_MAX = 64L * 1024 * 1024;
 

@@ -23,7 +23,10 @@ final class BatchCompactor {
      */
     private static final int AVERAGE_RECORD_BYTES_MAX = 768;
 
-    /** The most that one step writes besides a literal: either the three numbers of a run, or one block. */
+    /**
+     * The maximum bytes that one encoding step writes, excluding literal bytes. A step writes one block or the three
+     * numbers of a run.
+     */
     private static final int STEP_BYTES_MAX = Integer.BYTES + CompactBatch.BLOCK_WORDS_MAX * WORD_BYTES;
 
     private final ScratchBytes scratch = new ScratchBytes();

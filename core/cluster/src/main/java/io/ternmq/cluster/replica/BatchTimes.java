@@ -32,7 +32,7 @@ final class BatchTimes {
         count++;
     }
 
-    /** Returns the time since the first sampled batch after {@code index} was committed, or 0 if there is none. */
+    /** Finds the first sampled batch after {@code index}, and returns the time since its commit; 0 if there is none. */
     synchronized long lagMs(long index, long nowMs) {
         long lagMs = 0;
         for (long i = count - 1; i >= Math.max(0, count - COUNT_MAX); i--) {

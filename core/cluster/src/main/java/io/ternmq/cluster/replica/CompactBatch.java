@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * run ends or the distance is shorter.
  */
 public final class CompactBatch {
-    static final int MAGIC_VALUE = 0x54455243; // "TERC"; a plain batch has the magic of its first entry here
+    static final int MAGIC_VALUE = 0x54455243; // "TERC"; differs from a plain batch's magic at this offset
     static final int MAGIC = Replica.FRAME_HEADER_BYTES;
     static final int EXPANDED_BYTES = MAGIC + Integer.BYTES;
     static final int HEADER_BYTES = EXPANDED_BYTES + Integer.BYTES;
