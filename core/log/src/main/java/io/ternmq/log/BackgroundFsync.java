@@ -1,7 +1,7 @@
 package io.ternmq.log;
 
 /**
- * Runs on the maintenance thread. Fsyncs the log on request (asynchronous flush). Once a second, it also fsyncs the
+ * Fsyncs the log on the maintenance thread when an asynchronous flush is requested. Once a second, it also fsyncs the
  * file that records the flushed position.
  */
 final class BackgroundFsync implements Maintenance.Task {

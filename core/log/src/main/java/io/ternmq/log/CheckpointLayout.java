@@ -10,8 +10,8 @@ package io.ternmq.log;
  *   trailer   owner 0 4 · slice count 4 · position 8 · file size including the trailer 8 · CRC-32C of all
  *             slice checksums, in order 4 · CRC-32C of these 4
  * </pre>
- * Appends continue while slices are written. Each slice reflects the records before a log position, its stamp, and
- * replay begins at the lowest stamp.
+ * Appends continue while slices are written. Each slice (section) therefore has a stamp: the log position up to which
+ * it includes records. Replay begins at the lowest stamp.
  */
 final class CheckpointLayout {
     static final int MAGIC_VALUE = 0x54454350; // "TECP"

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointProducer {
     private static final int SLICES_PER_CALL = 2;
     /**
-     * The key index takes one slice. That slice comes first, because it records how much of the key index was sealed
-     * when the checkpoint began.
+     * The number of checkpoint slices (sections) for the key index. Its slice is written first, because it must record
+     * the extent of the key index at the start of the checkpoint.
      */
     private static final int KEY_SLICES = 1;
 
@@ -73,7 +73,8 @@ final class CheckpointProducer {
     }
 
     /**
-     * Produces a few slices, as many as the file writer has capacity for, or cleans up after a finished checkpoint.
+     * Produces the next few slices (sections) of the checkpoint, as far as the write queue has space. If the checkpoint
+     * has finished, cleans up instead.
      *
      * @param position the log end position
      * @return the number of slices produced

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A checkpoint in progress: the writer thread enqueues slices, and the maintenance thread writes them to the file. */
 final class CheckpointTask {
-    /** Bounds memory: the writer thread produces no further slice while this many are queued. */
+    /** The maximum number of checkpoint slices waiting to be written. This limits memory use. */
     private static final int SLICES_MAX = 8;
 
     private enum Outcome {

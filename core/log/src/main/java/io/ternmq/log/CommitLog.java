@@ -47,8 +47,9 @@ public final class CommitLog implements AutoCloseable {
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
     /**
-     * Replaces {@link #SPILL_BYTES} in a replicated log, where each write is a network round trip. It stays well below
-     * the 2 MiB limit of a Raft entry.
+     * In a replicated log, a batch is written early once it reaches this size. The value is higher than
+     * {@link #SPILL_BYTES} because each write is a network round trip. It stays well below the 2 MiB limit of a Raft
+     * entry.
      */
     private static final int REPLICATED_SPILL_BYTES = 1_600 * 1024;
 
@@ -87,7 +88,7 @@ public final class CommitLog implements AutoCloseable {
     private final Maintenance maintenance;
     private final CommandOffsets offsets = new CommandOffsets();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
-    /** Whether it is the checkpoint's turn to write. Checkpoint slices alternate with compaction's message copies. */
+    /** Checkpointing and compaction take turns to write. True while it is the checkpoint's turn. */
     private boolean checkpointsTurn;
 
     private boolean isCheckpointRequested;
@@ -307,9 +308,9 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Returns whether compaction may now move a message, that is, copy it to the end of the log. Moves pause while too
-     * many copies are waiting for fsync. They also pause while it is a checkpoint's turn, because checkpoint slices
-     * can only be produced when no move is pending.
+     * Returns whether compaction may now move a message, that is, copy it to the end of the log. Returns false while
+     * too many copies are waiting for fsync. Also returns false while a checkpoint is waiting to continue, because a
+     * checkpoint can proceed only when no move is pending.
      */
     public boolean acceptsMoves() {
         return indexes.queues().pendingMoveCount() < MOVES_MAX
@@ -452,7 +453,7 @@ public final class CommitLog implements AutoCloseable {
         flusher.fsyncRecords();
     }
 
-    /** Records the position fsynced by {@link #fsyncRecords} on disk. */
+    /** Persists the position up to which {@link #fsyncRecords} has flushed the log. */
     public void recordFlushedPosition() {
         flusher.recordPosition();
     }
@@ -683,7 +684,7 @@ public final class CommitLog implements AutoCloseable {
         }
         checkpointsTurn = false;
         if (files.all()[0].end() <= bounds.startPosition()) {
-            trim(bounds.startPosition()); // deletion was waiting for a checkpoint
+            trim(bounds.startPosition()); // retry deleting the old segments that were waiting for a checkpoint
         }
         ChainLink next = entries.nextLink();
         if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), checkpointInterval())) {
@@ -791,15 +792,16 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Returns the position before which the log is not needed for a replay from either of the two retained checkpoints.
+     * Returns the earliest log position that recovery needs in order to replay from either of the two retained
+     * checkpoints.
      */
     public long checkpointedPosition() {
         return retention.replayablePosition();
     }
 
     /**
-     * Returns the time before which segment-level retention by age would delete messages, or {@link Long#MAX_VALUE} if
-     * no segment's first entry has expired.
+     * Returns the cutoff time of age-based retention, which deletes whole segments. The cutoff is the start time of the
+     * newest segment that begins with an expired entry, or {@link Long#MAX_VALUE} if there is no such segment.
      */
     public long segmentExpiryMs(LongPredicate isExpired) {
         return retention.newestExpiredBeginMs(isExpired);
@@ -823,8 +825,8 @@ public final class CommitLog implements AutoCloseable {
 
     /**
      * Advances the log start position. Called while a record is being applied. A segment before the new start is
-     * deleted once it has no readers and two checkpoints lie after it. A follower may reach that point later than the
-     * leader.
+     * deleted once it has no readers and two later checkpoints exist. A follower may therefore delete the segment later
+     * than the leader.
      */
     public void trim(long position) {
         if (position > bounds.startPosition()) {

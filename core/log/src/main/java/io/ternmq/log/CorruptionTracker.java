@@ -6,8 +6,8 @@ import java.util.Set;
 /** Tracks the corrupt ranges found in the log, so that each is counted and reported once. Thread-safe. */
 final class CorruptionTracker {
     /**
-     * A destroyed file yields one corrupt range per message, so ranges beyond this number are neither counted nor
-     * reported.
+     * The maximum number of corrupt ranges that are counted and reported. A limit is needed because a destroyed file
+     * yields one range per message.
      */
     static final int RANGES_MAX = 10_000;
 

@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file {@code format} of a data directory, which keeps an older version from changing a newer version's data. A
- * version writes a higher number there before it writes anything that its predecessors would misread.
+ * The file {@code format} of a data directory, which keeps an older version from changing a newer version's data. The
+ * file holds a format number. A newer version must raise that number before writing data that older versions would
+ * misread.
  */
 public final class DataFormat {
     public static final String FILE = "format";

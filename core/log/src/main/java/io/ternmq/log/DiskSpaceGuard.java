@@ -38,7 +38,7 @@ final class DiskSpaceGuard {
     private long copyReserveBytes;
     private boolean stalled;
     private boolean reportedFull;
-    /** Set by the preallocation task, which rechecks periodically. */
+    /** Whether the disk is full. The preallocation task sets this flag and rechecks the disk periodically. */
     private volatile boolean full;
 
     /** @param reserveIndexSpace preallocates the index space that a command needs and returns whether it succeeded */
@@ -72,8 +72,8 @@ final class DiskSpaceGuard {
     }
 
     /**
-     * Returns whether a step of preallocation is due and the disk has space for it. Each step delays the writer, so
-     * steps must not pile up and run back to back.
+     * Returns whether more segment space should be preallocated now and the disk has space for it. Each preallocation
+     * step delays the writer, so several steps should not run back to back.
      */
     boolean needsPreallocation() {
         Segment active = files.active();

@@ -162,8 +162,8 @@ final class EntryBuilder implements AutoCloseable {
     }
 
     /**
-     * Appends a copy of a message record and returns its log position. The copy differs only in its position and also
-     * stores the original position.
+     * Appends a copy of a message record and returns the copy's log position. The copy stores both its new position and
+     * the original one, and is otherwise unchanged.
      */
     long appendMoved(DirectBuffer src, int index, int recordLength) {
         int at = addRecord(recordLength);

@@ -14,8 +14,8 @@ public interface EntryCommitter {
     void commit(ByteBuffer entries);
 
     /**
-     * Blocks until this node is confirmed to still be the leader, so that results which wrote no entry may be
-     * returned. Returns immediately without replication.
+     * Blocks until this node is confirmed to still be the leader, so that it may respond to requests that wrote no log
+     * entry. Returns immediately if the log is not replicated.
      *
      * @throws RuntimeException if another node may be the leader; the log must then be closed and reopened
      */

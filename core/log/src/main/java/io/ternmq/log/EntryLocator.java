@@ -79,8 +79,8 @@ final class EntryLocator {
     }
 
     /**
-     * Returns how far the backward search for the magic may skip from this byte. Relies on the magic's four bytes
-     * being distinct.
+     * Returns how many bytes the backward search for the magic number may skip after seeing this byte. This works only
+     * because the four bytes of the magic number are all different.
      */
     private static int stepBack(byte at) {
         return switch (at) {

@@ -40,8 +40,8 @@ final class EntryScan implements AutoCloseable {
     }
 
     /**
-     * Returns whether an entry with a valid header and table starts at the position. If so, see {@link #entry};
-     * otherwise {@link #problem}.
+     * Returns whether an entry with a valid header and table starts at the position. If so, {@link #entry} returns the
+     * entry. If not, {@link #problem} returns the reason.
      */
     boolean read(long position) throws IOException {
         problem = null;

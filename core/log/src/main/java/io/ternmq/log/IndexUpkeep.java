@@ -10,9 +10,9 @@ final class IndexUpkeep implements Maintenance.Task {
     private static final long RETRY_MS = 1_000;
 
     /**
-     * Throttles key index merges: while keys are being appended, a merge copies this many keys per appended key. That
-     * is enough to keep up, because each key is merged three times. Unthrottled merges would take a core and the disk
-     * from producers for seconds.
+     * The rate limit for key index merges while keys are being appended: the number of keys merged for each key
+     * appended. That is enough to keep up, because each key is merged three times. Unthrottled merges would take a core
+     * and the disk from producers for seconds.
      */
     private static final int MERGED_PER_APPENDED = 8;
 

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the files of a log from the data that a {@link LogPin} has read, up to a point in time. Opening the log
- * rebuilds its indexes. Not thread-safe.
+ * Recreates the files of a log from backup data that was read through a {@link LogPin}. Entries after a given time are
+ * left out. Opening the log rebuilds its indexes. Not thread-safe.
  */
 public final class LogAssembler implements AutoCloseable {
     private final LogDirectory directory;
@@ -92,7 +92,10 @@ public final class LogAssembler implements AutoCloseable {
         }
     }
 
-    /** Fsyncs everything and records it as durable, so that recovery reports corruption instead of truncating it. */
+    /**
+     * Fsyncs the log and records its end as the flushed position. Recovery then reports an invalid entry as corruption,
+     * instead of truncating the log as it would for a torn tail.
+     */
     public void finish(long logId) throws IOException {
         endFile();
         segments.fsync();

@@ -60,7 +60,7 @@ public final class LogDump implements AutoCloseable {
             long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean valid) {}
 
     /**
-     * How often a position is read before it counts as corrupt. A running server may still be writing at that
+     * How many times a position is read before it counts as corrupt. A running server may still be writing at that
      * position.
      */
     private static final int READ_ATTEMPTS = 20;

@@ -68,8 +68,8 @@ public final class LogPin implements AutoCloseable {
         LogPin pin = new LogPin(log);
         try {
             return pin.whileOpen(() -> {
-                // The order matters: checkpoints, then the log end, then the segments. Each then covers what was read
-                // before it.
+                // Read the checkpoints first, then the log end, then the segments. In this order, the log end is not
+                // before any checkpoint, and the segments reach the log end.
                 List<CheckpointSummary> retained = checkpoints.retained();
                 pin.acquire(files, log.committedPosition());
                 pin.addBases(retained, checkpoints, directory);
@@ -134,7 +134,7 @@ public final class LogPin implements AutoCloseable {
         return List.copyOf(extents);
     }
 
-    /** Returns at least one base, oldest first. */
+    /** Returns the starting points for a replay, oldest first. There is at least one. */
     public List<Base> bases() {
         return List.copyOf(bases);
     }
@@ -148,7 +148,7 @@ public final class LogPin implements AutoCloseable {
     /**
      * Reads and verifies entries of one segment, and releases the segments before it.
      *
-     * @param bytesMax exceeded only by a single larger entry
+     * @param bytesMax the size limit; an entry that is larger than this is returned alone
      */
     public Run read(long position, int bytesMax) throws IOException {
         return whileOpen(() -> {
@@ -198,7 +198,10 @@ public final class LogPin implements AutoCloseable {
         return new Run(bytes, true, NO_ENTRY, NO_ENTRY);
     }
 
-    /** Reads a part of the checkpoint that has this position; fewer bytes at the file's end. */
+    /**
+     * Reads bytes from the checkpoint file that {@code position} identifies. Returns fewer than {@code bytesMax} at the
+     * end of the file.
+     */
     public byte[] readCheckpoint(long position, long offset, int bytesMax) throws IOException {
         return whileOpen(() -> {
             StorageFile file = checkpointFiles.get(position);
@@ -229,7 +232,7 @@ public final class LogPin implements AutoCloseable {
         return null;
     }
 
-    /** Keeps the log open during the read. Reading a closed file would be mistaken for unreadable pages. */
+    /** Keeps the log open during the read. The error from reading a closed file would be mistaken for a disk error. */
     private synchronized <T> T whileOpen(Read<T> read) throws IOException {
         List<T> result = new ArrayList<>();
         try {

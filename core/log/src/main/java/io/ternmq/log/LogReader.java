@@ -277,8 +277,8 @@ public final class LogReader {
             int length = looksLikeMessage(segment, position, scratch)
                     ? scratch.view().getInt(MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN)
                     : Integer.MAX_VALUE;
-            // Skip the hint for a large record: it makes up most of its log entry, so reading it twice would
-            // save nothing.
+            // Skip the queue lookup for a large record. The lookup only avoids reading the whole log entry, and a large
+            // record makes up most of its entry anyway.
             if (length > ReadScratch.SPAN_BYTES_MAX
                     || segment.file().read(scratch.cleared(length), position - segment.begin()) < length) {
                 return ReadStatus.NONE;
@@ -429,7 +429,8 @@ public final class LogReader {
             long probed = middle;
             long found = storeTimeMs(queueNo, probed, scratch);
             while (found < 0 && probed + 1 < high) {
-                // a hole has no timestamp, so use the next message; long runs of holes are skipped in one step
+                // an offset without a message has no timestamp, so use the next message; a long gap is skipped in one
+                // step
                 probed = Math.max(
                         probed + 1, Math.min(high - 1, scratch.entries().firstOffset()));
                 found = storeTimeMs(queueNo, probed, scratch);

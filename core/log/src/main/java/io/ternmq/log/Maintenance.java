@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the log's background tasks, either on a dedicated thread or when the owner calls it. */
+/** Runs the log's background tasks, either on a dedicated thread or on demand on the caller's thread. */
 final class Maintenance {
     /** An incremental background task. */
     interface Task {
@@ -120,7 +120,10 @@ final class Maintenance {
         LockSupport.unpark(thread);
     }
 
-    /** Call after a change that may give the tasks work. Makes no system call unless the thread is dormant. */
+    /**
+     * Call after a change that may give the tasks work. Makes a system call only if the thread is in its long idle
+     * sleep.
+     */
     void wakeIfDormant() {
         if (dormant) {
             wake();

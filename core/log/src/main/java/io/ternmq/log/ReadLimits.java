@@ -8,8 +8,8 @@ import io.ternmq.protocol.message.RecordSink;
  * @param countMax maximum number of messages passed to the sink
  * @param bytesMax maximum total size; the first message is delivered regardless
  * @param scanCountMax maximum number of messages examined, including those filtered out
- * @param savedBytesMax the most by which {@code bytesMax} is raised for bytes that the sink
- *     {@linkplain RecordSink#savedBytes saves} by shortening records
+ * @param savedBytesMax if the sink shortens records, the {@linkplain RecordSink#savedBytes saved bytes} are added to
+ *     {@code bytesMax}, up to this amount
  */
 public record ReadLimits(int countMax, int bytesMax, int scanCountMax, int savedBytesMax) {
     /** Reads at most one message, whatever its size. */

@@ -105,7 +105,7 @@ final class Recovery {
 
     /**
      * Refuses to open the log if the segments hold no valid entry. Called when a checkpoint or the flushed-position
-     * file exists but is unreadable, which proves that a log existed.
+     * file is present but unreadable. The presence of such a file proves that the log is not new.
      */
     private static void requireEntries(FoundSegments found, EntryScan scan) throws IOException {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {

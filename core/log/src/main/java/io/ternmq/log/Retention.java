@@ -6,8 +6,8 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Computes the log start position by age and size. Only whole segments that precede two verified checkpoints are
- * deleted. Writer thread only.
+ * Computes the log start position by age and size. Only whole segments are deleted, and only once two later checkpoints
+ * have been verified. Writer thread only.
  */
 final class Retention {
     private static final long UNREADABLE = Segment.TIME_UNKNOWN;
@@ -52,7 +52,7 @@ final class Retention {
             boolean tooLarge = end - begin > retentionPolicy.bytesMax();
             long firstMs = firstTimeMs(segments[i]);
             if (!tooLarge && firstMs == UNREADABLE) {
-                continue; // decide by the next segment's timestamp
+                continue; // this segment's timestamp is unreadable, so use the next segment's
             }
             if (!tooLarge && ageMs.applyAsLong(firstMs) <= retentionPolicy.ageMs()) {
                 break;
@@ -96,8 +96,8 @@ final class Retention {
     }
 
     /**
-     * Returns the position before which replay needs no data, even if the newest checkpoint is lost; 0 with fewer than
-     * two checkpoints.
+     * Returns the earliest position that a replay needs if the newest checkpoint is lost. Returns 0 if there are fewer
+     * than two checkpoints.
      */
     long replayablePosition() {
         List<CheckpointSummary> kept = checkpoints.retained();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scrubber implements Maintenance.Task, AutoCloseable {
     private static final long PASS_PAUSE_MS = 86_400_000;
-    /** A round is skipped until its read budget reaches this size. */
+    /** The scrubber waits until its rate limit allows it to read at least this many bytes. */
     private static final int BUDGET_BYTES_MIN = 256 * 1024;
     /** Maximum bytes read per round. */
     private static final int BUDGET_BYTES_MAX = 1024 * 1024;

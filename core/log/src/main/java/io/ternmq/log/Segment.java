@@ -114,8 +114,8 @@ final class Segment {
     }
 
     /**
-     * Extends the preallocated zeros unless the segment is sealed. Runs on the maintenance thread. The writer has to
-     * wait for this method only if the writer appends past the preallocated end.
+     * Extends the preallocated zeros unless the segment is sealed. Runs on the maintenance thread. Blocks the writer
+     * thread only if that thread appends past the preallocated end.
      */
     synchronized boolean fill(ByteBuffer zeros) throws IOException {
         if (sealed) {

@@ -26,8 +26,8 @@ final class SegmentPreallocator implements Maintenance.Task {
 
     private static final int MINIMUM_STEP_BYTES = 64 * 1024;
     /**
-     * The free space, beyond the reserve, that is required to pause preallocation during a bulk load. With less, it
-     * continues, because the preallocated range is needed once the disk is full.
+     * Preallocation pauses during a bulk load only if this much space is free beyond the disk reserve. A nearly full
+     * disk still needs preallocation, so that control records can be written once it is full.
      */
     private static final long AMPLE_BYTES = 1024L * 1024 * 1024;
 
@@ -86,8 +86,8 @@ final class SegmentPreallocator implements Maintenance.Task {
     }
 
     /**
-     * Returns whether the log grows so fast that preallocation should pause. Each fsync then covers so much data that
-     * also flushing the file's metadata costs less than writing every byte twice.
+     * Returns whether the log grows so fast that preallocation should pause. Preallocation saves a metadata flush per
+     * fsync, but writes every byte twice. At a high write rate, that costs more than it saves.
      */
     private boolean isBulkLoad(long nowMs) {
         long elapsedMs = nowMs - windowStartMs;

@@ -58,7 +58,8 @@ final class SegmentRepairer {
     }
 
     /**
-     * Returns whether the entry that contains the position is valid, including its records at or after the position.
+     * Returns whether the entry that contains the position is valid. Also verifies the entry's records from that
+     * position on.
      */
     private boolean isValid(Segment segment, long position, ReadScratch scratch) throws IOException {
         boolean found = entryLocator.load(segment, position, segment.end(), scratch)

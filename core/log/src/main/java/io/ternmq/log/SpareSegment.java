@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A preallocated file of zeros that is renamed to become the next segment, so that the writer need not create a file
- * when it rolls. Recovery deletes a leftover one.
+ * when it rolls. Recovery deletes a leftover spare file.
  */
 final class SpareSegment {
     static final String NAME = "next";
@@ -39,7 +39,7 @@ final class SpareSegment {
                 ByteBuffer step = zeros.duplicate();
                 file.write(step, bytes);
                 bytes += step.position();
-                file.fsync(); // in steps, because producers' fsyncs wait while the disk writes
+                file.fsync(); // fsync after each step, because one large fsync would delay the producers' fsyncs
             }
         }
         filledBytes = bytes;

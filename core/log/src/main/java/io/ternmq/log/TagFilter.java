@@ -1,8 +1,8 @@
 package io.ternmq.log;
 
 /**
- * Filters by the tag hash in the index, before a message is read. Hash collisions pass, so the reader must compare the
- * tag itself.
+ * Filters by the tag hash in the index, before a message is read. A different tag with the same hash also matches, so
+ * the reader must still compare the actual tag.
  */
 @FunctionalInterface
 public interface TagFilter {

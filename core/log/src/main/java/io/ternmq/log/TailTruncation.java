@@ -29,7 +29,8 @@ final class TailTruncation {
             Segment last = segments.last();
             scan.select(last);
             tornBytes += scan.lastNonZeroEnd(last.begin()) - last.begin();
-            scan.select(segments.all().get(0)); // moves the scan off the file that is about to be closed
+            // switch the scan to another segment, because the last one is about to be closed
+            scan.select(segments.all().get(0));
             segments.deleteLast();
         }
         Segment last = segments.last();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * scan, which keeps recovery decisions consistent. Not thread-safe.
  */
 final class UnreadablePages {
-    /** A log with more unreadable pages is not opened; it must be copied to a healthy disk first. */
+    /** A log with more unreadable pages than this is not opened; it must be copied to a healthy disk first. */
     static final int COUNT_MAX = 1_024;
 
     static final byte FILLER = (byte) 0xFF;

@@ -220,8 +220,8 @@ final class CallQueue {
         }
 
         /**
-         * Ends the call with a rejection. A rejection promises that nothing changed, so if a previous attempt of this
-         * call had an unknown outcome, an unknown outcome is reported instead.
+         * Ends the call with a rejection. If an earlier attempt may have taken effect, reports an unknown outcome
+         * instead, because a rejection guarantees that nothing changed.
          */
         private void reject(RejectedException rejection) {
             finish();

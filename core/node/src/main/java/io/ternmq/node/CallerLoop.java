@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The event loop of a set of callers, with its links to the shards of one node. */
+/** An event loop that several callers share. It holds their command channels to this node's shards. */
 public final class CallerLoop implements Executor {
     private final Executor loop;
     private final Timer timer;
@@ -41,7 +41,10 @@ public final class CallerLoop implements Executor {
         this.afterBatch = afterBatch;
     }
 
-    /** Runs the task on the loop as a batch of its own; drops it if the loop has stopped. Callable from any thread. */
+    /**
+     * Runs the task on the event loop, followed by the {@code afterBatch} action. Drops the task if the loop has
+     * stopped. Callable from any thread.
+     */
     @Override
     public void execute(Runnable task) {
         try {

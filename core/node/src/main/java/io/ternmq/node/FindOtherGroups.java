@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Returns the topics in which a shard has offsets of groups other than the known ones.
+ * Asks a shard for the topics in which it stores offsets of any consumer group not listed in {@code known}.
  *
  * @param known the groups to ignore, by topic
  */

@@ -15,7 +15,9 @@ final class LocalAttempt<R> extends BoundClient implements Callback<R>, Cancella
     private final LocalShard shard;
     private final ShardRequest<R> request;
     private final Callback<? super R> callback;
-    /** The principal when the attempt began. The connection's next request may have another one. */
+    /**
+     * The principal at the start of this attempt. Later requests on the same connection may use a different principal.
+     */
     private final Principal principal;
 
     private volatile boolean isCancelled;

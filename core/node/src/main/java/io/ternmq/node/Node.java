@@ -66,7 +66,7 @@ public final class Node implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Returns a node whose only shard is the broker's. */
+    /** Returns a node with a single shard, which the given broker serves. */
     public static Node standalone(Broker broker, ShardIdentity identity) {
         var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, identity.brokerName())));
         var node = new Node(router, broker.authentication(), broker.memory(), broker.readers(), broker.clock());
@@ -94,7 +94,7 @@ public final class Node implements AutoCloseable {
         authentication.configure(mode, keys, hashing);
     }
 
-    /** Returns the account for memory that belongs to no shard, such as connections. */
+    /** Returns the account that tracks memory used outside any shard, for example by connections. */
     public MemoryAccount memory() {
         return memory;
     }

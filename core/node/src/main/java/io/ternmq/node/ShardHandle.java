@@ -89,7 +89,7 @@ public final class ShardHandle {
         return leader != null && leader.isConnected() ? State.REMOTE : State.LEADERLESS;
     }
 
-    /** Returns whether the leader runs a version that accepts no requests from other nodes, so that calls are rejected. */
+    /** Returns whether the leader's version is too old to accept requests from other nodes. Calls are then rejected. */
     public boolean isLeaderOutdated() {
         ShardLeader leader = leader();
         return leader != null && leader.isOutdated();
@@ -102,8 +102,8 @@ public final class ShardHandle {
 
     /**
      * Runs the request at the shard's leader. Calls from one event loop start in order. During an election a call
-     * waits for up to five seconds. A call that a leader change interrupted is retried if it was not executed or if
-     * the request is idempotent.
+     * waits for up to five seconds. If a leader change interrupts a call, the call is retried, provided that it was not
+     * executed or is idempotent.
      *
      * @param callback invoked once on the caller's event loop, possibly before this method returns
      */

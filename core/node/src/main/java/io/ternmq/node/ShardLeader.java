@@ -2,7 +2,10 @@ package io.ternmq.node;
 
 import io.ternmq.protocol.request.Callback;
 
-/** Executes the requests of a {@link ShardHandle}: a local shard, or the link to another node. */
+/**
+ * Executes the requests of a {@link ShardHandle}. An implementation is either a local shard or the link to another
+ * node.
+ */
 public interface ShardLeader {
     /**
      * Makes one attempt. Call on the caller's event loop.

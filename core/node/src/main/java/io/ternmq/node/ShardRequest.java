@@ -4,15 +4,15 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.protocol.request.Callback;
 
 /**
- * A request that runs at a shard's leader. To cross nodes it must be a record that is {@linkplain Node#register
- * registered}, and {@link io.ternmq.protocol.codec.RecordCodec} must be able to encode it and its result.
+ * A request that runs at a shard's leader. To be sent to another node, it must be a {@linkplain Node#register
+ * registered} Java record, and {@link io.ternmq.protocol.codec.RecordCodec} must be able to encode it and its result.
  */
 public interface ShardRequest<R> {
     /**
      * Authorizes and starts the request. Runs on an event loop and must not block.
      *
      * @param callback to be invoked once, on the client's event loop
-     * @throws io.ternmq.protocol.request.RejectedException instead of invoking the callback
+     * @throws io.ternmq.protocol.request.RejectedException to reject the request; the callback must then not be invoked
      */
     void execute(LocalShard shard, Client client, Callback<R> callback);
 

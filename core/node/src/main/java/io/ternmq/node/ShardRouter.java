@@ -14,7 +14,10 @@ public final class ShardRouter {
         this.shards = List.copyOf(shards);
     }
 
-    /** Sets the shard count, which a node that joins a cluster learns while it starts. Existing handles stay. */
+    /**
+     * Sets the shard count and keeps the existing handles. A node that joins a cluster learns the count only during
+     * startup.
+     */
     public synchronized void resize(int count, IntFunction<ShardHandle> newHandle) {
         List<ShardHandle> known = shards;
         shards = IntStream.range(0, count)

@@ -1,7 +1,8 @@
 package io.ternmq.cluster.replica;
 
 /**
- * Ends a shard because this node has lost, or is losing, leadership. The outcome of the in-flight batch is unknown.
+ * Thrown to stop a shard because this node has lost, or is losing, leadership. The outcome of the in-flight batch is
+ * unknown.
  */
 public final class LeadershipLostException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -3,7 +3,10 @@ package io.ternmq.cluster.replica;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A proposed batch that the shard thread waits for. The first outcome, committed or lost, wins. */
+/**
+ * A proposed batch that the shard thread waits for. The batch is reported as either committed or lost, and only the
+ * first report counts.
+ */
 final class PendingBatch {
     private enum Outcome {
         OPEN,
@@ -27,7 +30,7 @@ final class PendingBatch {
      */
     boolean commit(long ofTerm, long newIndex) {
         if (ofTerm != term) {
-            lose(); // committed in a later term, so all nodes skip it
+            lose(); // all nodes skip a batch that was committed in a later term than it was created in
             return false;
         }
         index = newIndex;
@@ -56,7 +59,7 @@ final class PendingBatch {
                 decided.await();
                 break;
             } catch (InterruptedException e) {
-                interrupted = true; // uninterruptible: abandoning a batch midway would end the shard
+                interrupted = true; // keep waiting despite the interrupt: abandoning the batch would stop the shard
             }
         }
         if (interrupted) {

@@ -54,12 +54,14 @@ public final class Replica implements EntryCommitter {
     private volatile long leadingTerm = NOT_LEADING;
 
     private volatile @Nullable PendingBatch pending;
-    /** The last batch that the local shard committed; it may be missing from the log after a disk failure. */
+    /**
+     * The last batch that this node committed as the leader. After a disk failure, the local log may lack this batch.
+     */
     private volatile @Nullable Applied lastOwn;
 
     /**
-     * The open log. The field stays set while this node is the leader and the host owns the log, so that reads from
-     * peers can be served.
+     * The open log. On the leader, the {@link ShardHost} owns the log, but this field stays set so that other nodes'
+     * reads can be served.
      */
     private volatile @Nullable ShardLog shardLog;
 
@@ -147,8 +149,8 @@ public final class Replica implements EntryCommitter {
     public void lost() {
         leadingTerm = NOT_LEADING;
         events.add(
-                // Queue this event before abandoning the pending batch. From then on the batch may be reported as
-                // committed, and that report must come after this event.
+                // Queue the Lost event before abandoning the pending batch. Raft may still commit the abandoned batch,
+                // and the replica thread must see the Lost event before that commit.
                 new Lost());
         PendingBatch own = pending;
         if (own != null) {
@@ -195,7 +197,7 @@ public final class Replica implements EntryCommitter {
         return index;
     }
 
-    /** Every committed batch renews the lease; if it has expired, an empty batch is committed. */
+    /** Commits an empty batch if the leader lease has expired. Any committed batch renews the lease. */
     @Override
     public void confirmLeadership() {
         if (!isLeading() || !lease.isHeld()) {
@@ -208,8 +210,8 @@ public final class Replica implements EntryCommitter {
         ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());
         ByteBuffer trailer = check == null ? ByteBuffer.allocate(0) : check;
         int bytes = entries.remaining() + trailer.remaining();
-        // Compact only a batch that fits into one Raft entry uncompacted, because an older follower receives it
-        // expanded.
+        // Use the compact encoding only if the batch also fits into one Raft entry without it. A follower that runs an
+        // older version is sent the batch in its full size.
         if (bytes <= partBytesMax && BatchCompactor.isWorthwhile(entries) && target.acceptsCompactBatches()) {
             byte[] compact = compactor.compact(term, entries, trailer);
             if (compact != null) {
@@ -231,8 +233,8 @@ public final class Replica implements EntryCommitter {
     }
 
     /**
-     * Returns the log, also on the leader; null while it is being reopened. Thread-safe, but callers may use only the
-     * log's thread-safe methods.
+     * Returns the log, whether this node is the leader or a follower. Returns null while the log is being reopened.
+     * Thread-safe, but callers may use only the log's thread-safe methods.
      */
     @Nullable
     public CommitLog log() {
@@ -240,7 +242,10 @@ public final class Replica implements EntryCommitter {
         return current == null ? null : current.log();
     }
 
-    /** Returns the committed catalog; while the log is being reopened, the previous one. Thread-safe. */
+    /**
+     * Returns the committed catalog. While the log is being reopened, returns the catalog from before the log was
+     * closed. Thread-safe.
+     */
     public Catalog catalog() {
         return catalog;
     }
@@ -539,7 +544,7 @@ public final class Replica implements EntryCommitter {
         host.failed(reason, cause);
         Consensus current = consensus;
         if (current != null) {
-            current.leave(); // otherwise this node could be elected again without a running shard
+            current.leave(); // leave the Raft group, so that this node cannot be elected without a running shard
         }
         if (isHosted) { // disconnects clients, so that they move to the next leader
             isHosted = false;

@@ -32,7 +32,10 @@ public interface ShardHost {
      */
     void resign(boolean isReplaced);
 
-    /** The leader, which may be this node, is about to stop serving and transfer leadership. Any thread. */
+    /**
+     * Called on any thread when the leader is about to stop serving and transfer leadership. The leader may be this
+     * node.
+     */
     default void transferAnnounced() {}
 
     /**
@@ -51,12 +54,15 @@ public interface ShardHost {
     ReplicaPlacement placement();
 
     /**
-     * The local replica has moved to other nodes. The host must restart this shard's {@code ClusterNode}, and that
-     * restart deletes the local log. Must not block.
+     * Called when this node's replica has been reassigned to another node. The host must restart this shard's
+     * {@code ClusterNode}, and that restart deletes the local log. Must not block.
      */
     void replaced();
 
-    /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */
+    /**
+     * Called when replication has failed permanently on this node. The process should then exit. Any thread; must not
+     * block.
+     */
     void failed(String reason, Throwable cause);
 
     /**
@@ -76,7 +82,7 @@ public interface ShardHost {
     /**
      * Responds to another node's {@code ClusterNode.requestKeyExchange}. Any thread.
      *
-     * @return empty where the host has no users
+     * @return an empty string if the host has no user accounts
      */
     default String respondToKeyRequest(String request) {
         return "";

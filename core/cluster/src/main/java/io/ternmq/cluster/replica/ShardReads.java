@@ -28,7 +28,7 @@ public final class ShardReads {
         this.isLeading = isLeading;
     }
 
-    /** Returns the next position, as {@code ClusterNode.read} does. */
+    /** Implements {@code ClusterNode.read}. Returns the position at which the next read should start. */
     public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         CommitLog current = log.get();
         long[] end = {NOT_OPEN};
@@ -48,7 +48,7 @@ public final class ShardReads {
         return position > open.committedPosition() && !(wasLeader && isLeading.getAsBoolean());
     }
 
-    /** Returns false if the caller must retry, as {@code ClusterNode.find} does. */
+    /** Implements {@code ClusterNode.find}. Returns false if the caller must retry. */
     public boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         CommitLog current = log.get();
         boolean[] isComplete = new boolean[1];

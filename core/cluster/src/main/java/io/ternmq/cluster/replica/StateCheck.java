@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects state divergence between replicas. The leader periodically appends a trailer to a batch. The trailer holds a
- * digest of one part of the leader's state as it is after that batch: 2 bytes for the part number, then 8 bytes for
- * the digest. The trailer is shorter than any log entry, so older versions ignore it.
+ * digest of one part of the leader's state, computed with that batch applied. Its layout is the part number (2 bytes),
+ * then the digest (8 bytes). The trailer is shorter than any log entry, so older versions ignore it.
  */
 final class StateCheck {
     static final int BYTES = Short.BYTES + Long.BYTES;

@@ -16,17 +16,19 @@ package io.ternmq.cluster.role;
  * A voter whose replica has moved away is stopped, and starts again as an observer.
  */
 public enum NodeRole {
-    /** Belongs to no Raft group yet: opens its directory, or waits for the other nodes. */
+    /** The node belongs to no Raft group yet. It is opening its directory or waiting for the other nodes. */
     UNATTACHED,
     /** Has no replica; mirrors the catalog and reads from the leader. */
     OBSERVER,
-    /** Has a replica and a Raft id, but the configuration that includes it is not known to be committed. */
+    /**
+     * The node has a replica and a Raft id, but does not know yet whether its addition to the Raft group is committed.
+     */
     JOINING,
-    /** As {@link #JOINING}, while Ratis is stopped after a failure. */
+    /** The node was {@link #JOINING}, but Ratis is currently stopped after a failure. */
     JOINING_SUSPENDED,
     /** A member of the Raft group: leader, follower or candidate. */
     VOTER,
-    /** As {@link #VOTER}, while Ratis is stopped after a failure. */
+    /** The node is a {@link #VOTER}, but Ratis is currently stopped after a failure. */
     SUSPENDED,
     /** Shutting down, or stopped. */
     STOPPING;

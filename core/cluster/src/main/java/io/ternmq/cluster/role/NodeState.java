@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current {@link NodeRole} and the data that changes with it. A transition that the role does not allow throws
- * {@link IllegalStateException}. The exception is a stopping node, which ignores all transitions, because a shutdown
- * may begin while another thread is about to change the role. Thread-safe; reads take no lock.
+ * {@link IllegalStateException}. A stopping node ignores all transitions instead, because a shutdown may begin while
+ * another thread is about to change the role. Thread-safe; reads take no lock.
  */
 public final class NodeState {
     private static final Logger LOG = LoggerFactory.getLogger(NodeState.class);
@@ -19,7 +19,7 @@ public final class NodeState {
 
     private volatile Current current;
 
-    /** @param configured applies until the node learns its cluster's layout */
+    /** @param configured the layout to use until the node learns the cluster's actual layout */
     public NodeState(ClusterLayout configured) {
         this.current = new Current(NodeRole.UNATTACHED, configured, null);
     }
@@ -37,8 +37,8 @@ public final class NodeState {
     }
 
     /**
-     * Returns the shard's remote view, or null. The view exists while this node is an observer, and remains while an
-     * observer is joining the Raft group, until the join has completed.
+     * Returns the object through which an observer (a node without a replica) reads the shard. An observer that joins
+     * the Raft group keeps the object until the join has completed. Returns null for any other node.
      */
     public @Nullable RemoteShard remote() {
         return current.remote();
@@ -53,20 +53,20 @@ public final class NodeState {
         transition(NodeRole.JOINING, layout, remote());
     }
 
-    /** The node has bootstrapped the Raft group, or resumes a stored membership. */
+    /** Called when the node has bootstrapped the Raft group, or restarts as an existing member. */
     public synchronized void toVoter(ClusterLayout layout) {
         require(role() == NodeRole.UNATTACHED, "start as a voter");
         transition(NodeRole.VOTER, layout, null);
     }
 
-    /** The configuration that includes this node is committed. */
+    /** Called when the Raft configuration that includes this node is committed. */
     public synchronized void joined() {
         require(role().isJoining(), "complete a join");
         transition(role().isSuspended() ? NodeRole.SUSPENDED : NodeRole.VOTER, layout(), null);
     }
 
     /**
-     * Ratis has failed or is being stopped.
+     * Called when Ratis has failed or is being stopped.
      *
      * @return false if the node was suspended already
      */
@@ -78,7 +78,7 @@ public final class NodeState {
         return true;
     }
 
-    /** Ratis is about to restart. No effect unless the node is suspended. */
+    /** Called before Ratis restarts. No effect unless the node is suspended. */
     public synchronized void resume() {
         if (role().isSuspended()) {
             transition(role().isJoining() ? NodeRole.JOINING : NodeRole.VOTER, layout(), remote());

@@ -13,7 +13,7 @@ public final class PeerChannels {
     private PeerChannels() {}
 
     /**
-     * @param node its client address
+     * @param node the address on which the other node serves clients
      * @param identity the local TLS identity; null without inter-node TLS
      */
     public static NettyChannelBuilder builder(NodeAddress node, @Nullable NodeIdentity identity) {

@@ -47,7 +47,7 @@ public final class PeerStreams {
                 .build();
     }
 
-    /** Starts connecting to a node; the listener learns of a failure. */
+    /** Starts connecting to a node; a failure is reported to the listener. */
     public static FrameStream open(NodeAddress node, @Nullable NodeIdentity identity, FrameStream.Listener listener) {
         ManagedChannel channel =
                 PeerChannels.builder(node, identity).directExecutor().build();

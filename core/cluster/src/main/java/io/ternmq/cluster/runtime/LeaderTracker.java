@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the host which other node leads the shard, and makes a local leader with a hung disk step down. */
+/**
+ * Notifies the shard's host of which other node is the leader. Also makes this node step down as leader if its disk
+ * hangs.
+ */
 public final class LeaderTracker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
 
@@ -73,8 +76,8 @@ public final class LeaderTracker implements AutoCloseable {
     }
 
     /**
-     * Called only while no leader is known, because a mistaken rescue (forced recovery) of one node must not stop a
-     * cluster that still works.
+     * Fails this node if another member has gone through a forced recovery. Called only while no leader is known, so
+     * that a forced recovery done by mistake cannot stop a working cluster.
      */
     private void failIfRescuedElsewhere() {
         try {

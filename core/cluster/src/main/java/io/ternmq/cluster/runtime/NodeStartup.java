@@ -54,7 +54,10 @@ public final class NodeStartup implements AutoCloseable {
     private final Replica replica;
     private final ReplicaCopy copy;
 
-    /** Fingerprint of the local log, which the other nodes of a bootstrap ask for; see {@link ClusterBootstrap#summary}. */
+    /**
+     * A fingerprint of the local log. The other nodes request it while the cluster is bootstrapped; see
+     * {@link ClusterBootstrap#summary}.
+     */
     private volatile String bootstrapData = "";
 
     public NodeStartup(
@@ -82,7 +85,10 @@ public final class NodeStartup implements AutoCloseable {
         this.copy = new ReplicaCopy(settings, new CopyActions());
     }
 
-    /** Deletes the leftovers of a replica that has moved to other nodes, or of a join that never got an id. */
+    /**
+     * Removes leftover files. They remain if this node's replica was reassigned, or if a join was interrupted before
+     * this node got a Raft id.
+     */
     public static void deleteLeftovers(ClusterSettings settings, @Nullable NodeMembership known) throws IOException {
         if (known == null) {
             new RaftStorageFiles(settings.directory()).setAside();
@@ -129,7 +135,8 @@ public final class NodeStartup implements AutoCloseable {
 
     /** Starts the replica thread, and completes a join. */
     private void startReplication() throws IOException {
-        loop.start(); // before the join: the leader may request a catch-up, or Ratis may need a restart
+        // start the thread first: during the join, the leader may request a catch-up or Ratis may need a restart
+        loop.start();
         if (membership.isJoining()) {
             RaftGroup members = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed())
                     .join(membership.get(), this::voteIn);
@@ -196,14 +203,14 @@ public final class NodeStartup implements AutoCloseable {
         try (ShardLog log = local.host().open(logId(cluster))) {
             return ClusterBootstrap.summary(log.log());
         } catch (LogOpenException e) {
-            // An interrupted copy, for example, leaves such a log.
+            // This happens, for example, if copying the log was interrupted.
             return "a log that cannot be opened, in " + settings.shardDirectory();
         }
     }
 
     /**
-     * Rejects a directory that holds messages. They would be a standalone server's data, which would be orphaned
-     * because this node gets no replica of the shard.
+     * Rejects a directory that holds messages. Such messages come from a standalone server. They would become
+     * inaccessible, because this node gets no replica of the shard.
      */
     private void requireNoMessages(RaftGroup nodes) throws DifferentSettingsException {
         if (Files.exists(settings.shardDirectory().resolve("log"))) {
@@ -263,7 +270,10 @@ public final class NodeStartup implements AutoCloseable {
         }
     }
 
-    /** Copies the log first, so that the cluster does not wait for this node; {@link #startReplication} completes the join. */
+    /**
+     * Copies the log before joining the Raft group, so that the cluster need not wait for this node to catch up.
+     * {@link #startReplication} completes the join.
+     */
     private void beginJoin(RaftGroup running, ClusterLayout layout) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
             AppliedIndex unused = logFetcher.run(Peers.without(running, settings.own()), peers);
@@ -308,7 +318,7 @@ public final class NodeStartup implements AutoCloseable {
         return cluster.getGroupId().getUuid().getLeastSignificantBits();
     }
 
-    /** Waits for a copy in progress; the node must be stopping. */
+    /** Waits until any log copy in progress has ended. Call only while the node is stopping. */
     @Override
     public void close() throws IOException {
         copy.close();

@@ -79,7 +79,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     private void restartRaft() throws IOException {
         if (!replica.isFailed()) {
             ratis.close();
-            state.resume(); // before the restart, which may fail again immediately
+            state.resume(); // change the role first, because the restarted Ratis may fail again immediately
             serve();
         }
     }
@@ -133,7 +133,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
             RaftServer.Division division = ratis.division();
             leaderLog.changed(leader, division.getId(), division.getInfo().getCurrentTerm());
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("The leader is now {}", leader, e); // during startup or shutdown
+            LOG.debug("The leader is now {}", leader, e); // this exception occurs during startup or shutdown
         }
     }
 

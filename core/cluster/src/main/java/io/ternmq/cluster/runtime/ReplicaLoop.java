@@ -67,7 +67,7 @@ public final class ReplicaLoop {
     }
 
     /**
-     * Waits for the thread, which ends once the node is stopping.
+     * Waits for the replica thread to end, which it does once the node is stopping.
      *
      * @return false if it was not running
      */
@@ -97,7 +97,7 @@ public final class ReplicaLoop {
                 LOG.error("The log could not be closed cleanly; the next start recovers it", e);
             } else {
                 local.host().failed("its replica thread ended", e);
-                raft.leave(); // otherwise it could remain leader without a running shard
+                raft.leave(); // so that this node does not remain the leader without a running shard
             }
         }
     }
@@ -133,7 +133,7 @@ public final class ReplicaLoop {
         }
     }
 
-    /** The clock may have been changed after this node became leader. */
+    /** Transfers leadership if this node's clock is skewed. The clock may have been changed since the election. */
     private void transferIfClockSkewed() throws IOException {
         if (isClockSkewed.getAsBoolean() && replica.isLeading()) {
             transfer.to(null);

@@ -59,7 +59,10 @@ public final class AppliedIndexTracker {
         written = new AppliedIndex(term, index, position);
     }
 
-    /** Persists the index that has been flushed since the last call. */
+    /**
+     * Requests a flush of the log when one is due. Once the flush has completed, a later call persists the flushed Raft
+     * index.
+     */
     public void persistIfDue(long nowMs, CommitLog log) throws IOException {
         if (candidate.index() > flushed.index() && log.durablePosition() >= candidate.position()) {
             persist(candidate);
@@ -77,7 +80,7 @@ public final class AppliedIndexTracker {
         }
     }
 
-    /** Persists an index up to which the log is flushed. */
+    /** Persists the given Raft index. The log must already be flushed up to that index. */
     public void persist(AppliedIndex appliedIndex) throws IOException {
         file.write(appliedIndex);
         flushed = appliedIndex;

@@ -81,7 +81,7 @@ final class RaftSegmentCheck {
                 return 0;
             }
             long unusedTerm = in.readUInt64();
-            long index = in.readTag() == INDEX_TAG ? in.readUInt64() : 0; // protobuf omits a 0
+            long index = in.readTag() == INDEX_TAG ? in.readUInt64() : 0; // protobuf omits a field whose value is 0
             if (index < indexMin || index > indexMin + bytes.length) {
                 return 0;
             }

@@ -90,7 +90,7 @@ public final class RaftStorageFiles {
         }
     }
 
-    /** Renames the Raft state to {@code raft.replaced}, so that Ratis starts without any. */
+    /** Renames the Raft state to {@code raft.replaced}, so that Ratis starts with empty storage. */
     public void setAside() throws IOException {
         if (!hasMetadata() && segments().isEmpty()) {
             ShardFiles.delete(directory);

@@ -20,7 +20,7 @@ import org.agrona.collections.IntArrayList;
  * reusable once the older of the two retained checkpoints has a higher number than the tag.
  */
 final class BlockAllocator {
-    /** A practical upper bound on the blocks of one size that a command allocates. */
+    /** In practice, a single command allocates at most this many index blocks of each size. */
     static final int COMMAND_BLOCKS = 16;
 
     private static final long NONE_YET = -1;
@@ -33,7 +33,7 @@ final class BlockAllocator {
     private long newerRetainedCheckpoint = NONE_YET;
     private long olderRetainedCheckpoint = NONE_YET;
 
-    /** Blocks freed while the given checkpoint was the most recently begun. */
+    /** The blocks that were freed after the given checkpoint began and before the next one began. */
     private record FreedBlocks(long begunCheckpoint, IntArrayList handles) {}
 
     BlockAllocator(Blocks blocks) {
@@ -150,9 +150,9 @@ final class BlockAllocator {
     }
 
     /**
-     * Writes the list of blocks waiting for reuse. This must be the index's last checkpoint slice. Only then does the
-     * list include every block that was freed during the checkpoint and is therefore missing from its queue's saved
-     * row.
+     * Writes the list of blocks waiting for reuse. The list must be the last part of the index that is written to a
+     * checkpoint. A block freed during the checkpoint may be missing from its queue's saved state, so the list must
+     * include that block.
      */
     void write(SliceOutput out) {
         out.writeLong(begunCheckpoint);

@@ -1,8 +1,8 @@
 package io.ternmq.log.index;
 
 /**
- * Byte layout of a block file, big-endian. The data is derived: if an entry's check value is wrong during recovery,
- * the files are rebuilt from the log, and the records that entries point to are verified when read.
+ * Byte layout of a block file, big-endian. If recovery finds an entry with a wrong check value, the files are rebuilt
+ * from the log. The record that an entry points to is verified when it is read.
  * <pre>
  *   file:   magic u32 | format u16 | block size u16 | file number u32 | 0 u32 | generation u64 | 0 ... 64 | blocks | 0 ...
  *   block:  owner + 1 u32 | ordinal, low half u32 | entries
@@ -36,7 +36,7 @@ final class BlockLayout {
     static final int ENTRY_BYTES = CHECK + Integer.BYTES;
 
     private static final int PAGE_BYTES = 4096;
-    /** Odd, so that multiplication maps distinct values to distinct values. */
+    /** The hash multiplier. It is odd, so that different inputs give different products. */
     private static final long MIX = 0x9e37_79b9_7f4a_7c15L;
 
     private BlockLayout() {}

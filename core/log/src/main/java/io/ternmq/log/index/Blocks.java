@@ -8,9 +8,9 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * All blocks of the queue index, addressed by handle. A handle holds the code of the block's size in its two lowest
- * bits, and the block's number among the blocks of that size in the other bits. Only the writer thread writes. Any
- * thread may read a block whose handle it found in a queue's row (the queue's in-memory index state).
+ * All blocks of the queue index, addressed by handle. The two lowest bits of a handle encode the block size. The other
+ * bits hold the block number, which is counted separately for each size. Only the writer thread writes. Any thread may
+ * read a block whose handle it found in a queue's row (the queue's in-memory index state).
  */
 final class Blocks implements AutoCloseable {
     static final int NONE = -1;
@@ -80,7 +80,7 @@ final class Blocks implements AutoCloseable {
         return newest;
     }
 
-    /** Returns the highest file number of that size plus one. */
+    /** Returns one more than the highest file number among the files for this block size. */
     private static int fileCount(List<String> names, BlockSize size) {
         int fileNumber = 0;
         for (String name : names) {
@@ -116,7 +116,7 @@ final class Blocks implements AutoCloseable {
         return generation;
     }
 
-    /** Returns whether there are no files, which is consistent with any checkpoint that references no block. */
+    /** Returns whether there are no block files. That state is valid for any checkpoint that references no block. */
     boolean isEmpty() {
         return Arrays.stream(sizes).allMatch(blocks -> blocks.blockCount() == 0);
     }

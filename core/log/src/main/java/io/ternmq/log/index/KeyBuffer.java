@@ -14,9 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * reuse, the generation is incremented before the first entry is overwritten.
  */
 final class KeyBuffer implements AutoCloseable {
-    /**
-     * Sorting ignores 16 bits of each hash and stores the entry's number there, so that number must fit into 16 bits.
-     */
+    /** An entry's number must fit into 16 bits, because the sorter packs it into the low bits of the entry's hash. */
     static final int ENTRY_COUNT_MAX = 1 << 16;
 
     private final UnsafeBuffer entries;
@@ -53,7 +51,7 @@ final class KeyBuffer implements AutoCloseable {
         return count.getPlain() + added <= capacity;
     }
 
-    /** Appends all keys of one record together, so that they never span two runs. */
+    /** Appends all keys of one record together, so that they end up in the same index file. */
     void append(long[] hashes, int hashCount, long position, long timeMs) {
         int begin = count.getPlain();
         for (int i = 0; i < hashCount; i++) {
@@ -97,7 +95,10 @@ final class KeyBuffer implements AutoCloseable {
         return generation;
     }
 
-    /** Returns whether the buffer has not been reused since the given generation, which validates earlier reads. */
+    /**
+     * Returns whether the buffer still has the given generation. If so, the buffer has not been reused, and the data
+     * just read from it is valid.
+     */
     boolean validate(int expectedGeneration) {
         VarHandle.acquireFence();
         return generation == expectedGeneration;

@@ -40,7 +40,7 @@ public final class KeyIndex implements AutoCloseable {
     public static final int MERGE_STEP_KEYS = 32 * 1024;
 
     /**
-     * If a merge yields more keys than this, its input files are deleted one per step, because freeing disk blocks can
+     * After a merge of more keys than this, the input files are deleted one at a time, because deleting large files can
      * stall other writes.
      */
     private static final long DELETED_KEYS_MAX = 256 * 1024;
@@ -56,7 +56,7 @@ public final class KeyIndex implements AutoCloseable {
     private final Object changing = new Object();
     private final AtomicLong appendedCount = new AtomicLong();
 
-    /** Runs that a merged run has replaced and whose files are not deleted yet. */
+    /** The input files of completed merges, waiting to be deleted. */
     private final Queue<KeyRun> replaced = new ArrayDeque<>();
 
     private KeyMerger.@Nullable Merge merge;
@@ -285,7 +285,7 @@ public final class KeyIndex implements AutoCloseable {
         merge = null;
     }
 
-    /** Returns whether {@link #mergeRuns} has begun a merge and has steps left. Maintenance thread only. */
+    /** Returns whether a merge is in progress. Maintenance thread only. */
     public boolean isMerging() {
         synchronized (merging) {
             return merge != null || !replaced.isEmpty();
@@ -307,8 +307,8 @@ public final class KeyIndex implements AutoCloseable {
                 endMerge();
             }
             if (!old.isEmpty()) {
-                // Delete the inputs of merges first. Otherwise a restart could find some of them without their merged
-                // run.
+                // Delete the input files of completed merges first, so that a restart never finds some of those inputs
+                // without the merged file.
                 retireReplaced();
                 change(current -> current.without(old));
                 old.forEach(KeyRun::retire);

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class KeyMerger {
-    /** Number of runs of one level that are merged at a time. */
+    /** The number of index files (runs) that one merge combines. All of them have the same level. */
     static final int FAN_IN = 8;
 
     static final int LEVEL_MAX = 3;
     private static final String UNFINISHED_NAME = "keys-merged.tmp";
-    private static final int PAGE_ENTRY_COUNT = 1365; // 32 KiB for each run
+    private static final int PAGE_ENTRY_COUNT = 1365; // gives a read buffer of 32 KiB per input file
 
     private final LogDirectory directory;
     private final int bufferEntryCount;
@@ -130,7 +130,7 @@ final class KeyMerger {
         private final KeyRunSpan span;
         private final KeyRunCursor cursor;
         private long left;
-        /** Prefix of the next entry; {@code PREFIX_END} after the last one. */
+        /** The hash prefix of the next entry; {@code PREFIX_END} after the last one. */
         private long prefix = KeyRunLayout.PREFIX_END;
 
         Source(KeyRun run) throws IOException {

@@ -56,7 +56,10 @@ final class KeyRunCursor {
         crc.update(page.flip());
     }
 
-    /** Returns the CRC-32C of all pages in read order; after one sequential pass, this is the CRC of the entries. */
+    /**
+     * Returns the CRC-32C of all pages read so far. After one sequential pass over the file, this is the checksum of
+     * all its entries.
+     */
     int crcOfPages() {
         return (int) crc.getValue();
     }

@@ -21,7 +21,10 @@ final class KeyRunFiles {
         return withoutParts(found);
     }
 
-    /** Deletes a corrupt run silently; the resulting gap is detected when the chain of runs is checked. */
+    /**
+     * Opens an index file, or silently deletes it if it is corrupt. A later check of the files' position ranges detects
+     * the resulting gap.
+     */
     private static void openOrDelete(LogDirectory directory, String name, List<KeyRun> found) throws IOException {
         try {
             found.add(KeyRun.open(directory, name));

@@ -39,10 +39,12 @@ final class KeyRunLayout {
     static final int TIME = POSITION + Long.BYTES;
     static final int ENTRY_BYTES = TIME + Long.BYTES;
 
-    /** Number of low hash bits ignored for sorting; the sorter stores a buffer entry's number there. */
+    /**
+     * The number of low hash bits that sorting ignores. The sorter uses these bits for the entry's index in its buffer.
+     */
     static final int UNSORTED_BITS = 17;
 
-    /** Exclusive upper bound of prefixes. */
+    /** The exclusive upper bound of a hash prefix, which is the part of a hash used for sorting. */
     static final long PREFIX_END = 1L << (Long.SIZE - UNSORTED_BITS);
 
     private KeyRunLayout() {}

@@ -3,11 +3,11 @@ package io.ternmq.log.index;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An immutable snapshot of what a lookup searches, oldest first: runs, then unsorted buffers. */
+/** An immutable snapshot of the key index: its sorted files (runs) and its unsorted buffers, both oldest first. */
 record KeyView(List<KeyRun> runs, List<BufferGeneration> buffers) {
     static final KeyView EMPTY = new KeyView(List.of(), List.of());
 
-    /** One generation of a reusable buffer. */
+    /** A buffer and its generation number, which changes when the buffer is reused. */
     record BufferGeneration(KeyBuffer buffer, int generation) {}
 
     KeyView withBuffer(KeyBuffer added) {

@@ -28,7 +28,7 @@ final class MovedEntries {
         this.allocator = allocator;
     }
 
-    /** Queues a move whose record is not yet durable. */
+    /** Queues the index update for a relocated message whose new copy is not durable yet. */
     void enqueue(Move move) {
         pending.add(move);
     }
@@ -57,7 +57,7 @@ final class MovedEntries {
         int row = move.queueNo() & RowChunk.ROW_MASK;
         long ordinal = BlockOrdinals.ordinalOf(move.offset());
         int block = blockFor(chunk, move.queueNo(), move.offset());
-        chunk.beginChange(row); // otherwise a reader could see a torn entry
+        chunk.beginChange(row); // so that no reader uses a half-written entry
         blocks.putEntry(
                 block,
                 (int) (move.offset() - BlockOrdinals.firstOffset(ordinal)),

@@ -44,7 +44,7 @@ public final class QueueIndex implements AutoCloseable {
     private final MovedEntries moved;
     private final CheckpointedEndOffsets checkpointedEndOffsets = new CheckpointedEndOffsets();
 
-    /** For each slice of the current checkpoint that holds rows, the number of its first queue. */
+    /** The first queue number of each slice (section) of queue state in the current checkpoint. */
     private int[] sliceStarts = new int[0];
 
     private long newestPosition;
@@ -171,7 +171,10 @@ public final class QueueIndex implements AutoCloseable {
         return true;
     }
 
-    /** Holes get the position of the following entry, so that positions never decrease. */
+    /**
+     * Fills the skipped offsets with empty entries (holes). They get the log position of the following entry, so that
+     * positions never decrease.
+     */
     private void fillUpTo(RowChunk chunk, int queueNo, long offset, long position) {
         int row = queueNo & RowChunk.ROW_MASK;
         long holeCount = offset - chunk.end(row);
@@ -244,14 +247,17 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Returns an offset such that all of the queue's messages from there on are stored at or after the log position.
-     * Messages at lower offsets may be stored before the position. Thread-safe.
+     * Returns an exclusive upper bound on the offsets of the queue's messages that are stored before the log position.
+     * Thread-safe.
      */
     public long endBefore(int queueNo, long position) {
         return views.endBefore(queueNo, position);
     }
 
-    /** Returns an offset at and above which no message of the queue was moved; 0 if none was moved. Thread-safe. */
+    /**
+     * Returns an exclusive upper bound on the offsets of the queue's messages that compaction has relocated; 0 if there
+     * are none. Thread-safe.
+     */
     public long movedEnd(int queueNo) {
         RowChunk chunk = rows.chunkOf(queueNo);
         return chunk == null ? 0 : chunk.ascendingFrom(queueNo & RowChunk.ROW_MASK);
@@ -323,8 +329,8 @@ public final class QueueIndex implements AutoCloseable {
      */
     public void checkpointBegun(long number) {
         allocator.checkpointBegun(number);
-        // A group of rows created after this point gets no slice. Replay starts at this point and rebuilds such a
-        // group.
+        // A row group created later is left out of this checkpoint. Recovery rebuilds such a group, because it replays
+        // the log from where the checkpoint began.
         sliceStarts = rows.groupStarts();
     }
 
@@ -409,7 +415,7 @@ public final class QueueIndex implements AutoCloseable {
         checkpointedEndOffsets.forEach(this::raiseEnd);
         checkpointedEndOffsets.clear();
         for (int start : rows.groupStarts()) {
-            // groups without rows were kept until now, because replay needed their checkpoint positions (stamps)
+            // empty row groups can be released only now, because replay needed their checkpoint positions
             rows.releaseIfUnused(start);
         }
         blocks.deleteUnfinished();

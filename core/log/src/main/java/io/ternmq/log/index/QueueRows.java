@@ -43,7 +43,10 @@ final class QueueRows implements AutoCloseable {
         return group == null ? null : group.chunkOf(queueNo);
     }
 
-    /** Returns whether the queue's restored slice includes the record at that position. Writer thread only. */
+    /**
+     * Returns whether the queue's state, as restored from the checkpoint, already includes the record at this position.
+     * Writer thread only.
+     */
     boolean isRestored(int queueNo, long position) {
         RowGroup group = groupOf(queueNo);
         return group != null && position < group.stamp();
@@ -74,9 +77,8 @@ final class QueueRows implements AutoCloseable {
     }
 
     /**
-     * Releases the queue's chunk and group if they hold no row. Releasing a group discards its stamp (the log position
-     * that its restored checkpoint slice covers), so replay must already have passed that position. Writer thread
-     * only.
+     * Releases the queue's chunk and group if they hold no row. A released group loses the log position at which it was
+     * checkpointed, so call this only after replay has passed that position. Writer thread only.
      */
     void releaseIfUnused(int queueNo) {
         RowGroup group = groupOf(queueNo);

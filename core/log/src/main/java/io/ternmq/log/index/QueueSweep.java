@@ -5,7 +5,7 @@ package io.ternmq.log.index;
  * records each row's first retained offset. Shard thread only.
  */
 final class QueueSweep {
-    /** Scanning one block counts as much towards the limit of a sweep as examining this many queues. */
+    /** The work limit of a sweep is measured in queues. Scanning one block counts as this many queues. */
     private static final int ROWS_PER_BLOCK = 64;
 
     private final QueueRows rows;
@@ -15,7 +15,10 @@ final class QueueSweep {
     private long sweptPosition;
     private long passPosition;
     private long nextQueueNo;
-    /** The next block to examine in a queue whose messages compaction has relocated; 0 at the start of a queue. */
+    /**
+     * The next block to examine in the current queue; 0 at the start of a queue. Used only if compaction has relocated
+     * messages of that queue.
+     */
     private long nextOrdinal;
 
     private final IndexEntries scratch = new IndexEntries(1);
@@ -61,8 +64,8 @@ final class QueueSweep {
     }
 
     /**
-     * Examines the next block that lies entirely in the offset range with relocated messages. Frees the block if it
-     * has no retained entry, even if blocks with lower offsets still have retained entries.
+     * Examines the next block, and frees it if all its entries are deleted, even if earlier blocks are still in use.
+     * Considers only blocks that lie entirely in the offset range where compaction has relocated messages.
      *
      * @return false if there are no more such blocks
      */

@@ -100,8 +100,8 @@ final class QueueViews {
     }
 
     /**
-     * Starts {@code dst} at {@code fromOffset} or, if that message is deleted, at the next retained offset. The common
-     * case needs no search.
+     * Sets the first offset of {@code dst} to {@code fromOffset}, or to the next retained offset if that message is
+     * deleted. The common case needs no search.
      *
      * @return the start offset
      */
@@ -120,8 +120,8 @@ final class QueueViews {
     }
 
     /**
-     * Starts {@code dst} after the deleted entries, skipping at most {@link #SKIPPED_MAX} of them. Used in the offset
-     * range where compaction has relocated messages.
+     * Advances the first offset of {@code dst} past deleted entries, by at most {@link #SKIPPED_MAX}. Used in the
+     * offset range where compaction has relocated messages.
      */
     private void skipDeleted(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
         long end = chunk.end(row);
@@ -151,7 +151,9 @@ final class QueueViews {
         return min < chunk.ascendingFrom(row) ? min : firstAtOrAfter(chunk, row, min, end, bounds.startPosition());
     }
 
-    /** Returns an offset such that all of the queue's entries from there on are at or after the log position. */
+    /**
+     * Returns an exclusive upper bound on the offsets of the queue's messages that are stored before the log position.
+     */
     long endBefore(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {
@@ -212,16 +214,16 @@ final class QueueViews {
     }
 
     /**
-     * Returns the first retained offset, committed or not, or the end. Writer thread only, so it needs no version
-     * check.
+     * Returns the first retained offset, even if it is uncommitted. Returns the queue's end offset if nothing is
+     * retained. Writer thread only, so it needs no version check.
      */
     long firstRetained(RowChunk chunk, int row) {
         return minOffset(chunk, row, chunk.end(row));
     }
 
     /**
-     * Like {@link #firstRetained(RowChunk, int)}, for a queue whose messages compaction has relocated. The result may
-     * be only a better lower bound rather than the exact offset.
+     * Like {@link #firstRetained(RowChunk, int)}, for a queue whose messages compaction has relocated. The result is a
+     * lower bound and may not be exact.
      *
      * @param scratch overwritten
      */

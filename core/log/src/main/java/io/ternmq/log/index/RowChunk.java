@@ -81,7 +81,10 @@ final class RowChunk implements AutoCloseable {
         return rows.getLongAcquire(row * ROW_BYTES + END);
     }
 
-    /** Publishes the end; all entries before it must be written. Writer thread only. */
+    /**
+     * Makes the queue's end offset visible to readers. All entries below that offset must already be written. Writer
+     * thread only.
+     */
     void publishEnd(int row, long end) {
         rows.putLongRelease(row * ROW_BYTES + END, end);
     }
@@ -106,8 +109,8 @@ final class RowChunk implements AutoCloseable {
 
     /**
      * Sets the offset from which log positions ascend. Writer thread only. Raise the offset only between
-     * {@link #beginChange} and {@link #endChange}, or while there are no readers. Once no entry below the offset is
-     * retained, the offset may be set to 0 at any time, since readers get the same result with either value.
+     * {@link #beginChange} and {@link #endChange}, or while there are no readers. Resetting it to 0 needs no such care
+     * once all entries below it are deleted, because the reset then does not affect readers.
      */
     void ascendingFrom(int row, long offset) {
         AtomicLongArray current = ascendingFrom;
@@ -148,7 +151,7 @@ final class RowChunk implements AutoCloseable {
         return list == null || i >= list.length() ? Blocks.NONE : list.getAcquire(i);
     }
 
-    /** Returns an even version, spinning while a change is in progress. */
+    /** Spins until the row is not being changed, and returns its seqlock version, which is then even. */
     int stableVersion(int row) {
         int version = rows.getIntAcquire(row * ROW_BYTES + VERSION);
         for (int spins = 0; (version & 1) != 0; spins++) {
@@ -237,7 +240,10 @@ final class RowChunk implements AutoCloseable {
         list.setRelease(count, handle);
     }
 
-    /** Replaces the listed block of that ordinal with a handle or {@link Blocks#NONE}. Writer thread only. */
+    /**
+     * Sets the handle at this ordinal in the row's block list. The handle may be {@link Blocks#NONE}. Writer thread
+     * only.
+     */
     void replaceBlock(int row, long ordinal, int handle) {
         int i = (int) (ordinal - firstOrdinal(row));
         beginChange(row);

@@ -19,8 +19,8 @@ final class RowGroup implements AutoCloseable {
     private long stamp;
 
     /**
-     * Returns the log position that the group's restored checkpoint slice covers, or 0 if no slice was restored.
-     * Writer thread only.
+     * Returns the log position at which this group was checkpointed, or 0 if the group was not restored from a
+     * checkpoint. Writer thread only.
      */
     long stamp() {
         return stamp;

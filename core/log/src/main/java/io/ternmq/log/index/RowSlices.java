@@ -55,8 +55,8 @@ final class RowSlices {
     }
 
     /**
-     * Passes each row whose field is positive to the action, together with the row's number in the group. Returns the
-     * number of such rows.
+     * Calls the action for each row in which the given field is positive, passing the row's chunk and its index in the
+     * group. Returns the number of such rows.
      */
     private static int forEachRow(RowGroup group, Field field, ObjIntConsumer<RowChunk> action) {
         int count = 0;

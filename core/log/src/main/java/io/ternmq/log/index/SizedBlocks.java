@@ -74,8 +74,8 @@ final class SizedBlocks implements AutoCloseable {
     }
 
     /**
-     * Opens the file, or silently recreates it if it is missing or corrupt. The loss is detected later: when a queue
-     * that references one of the file's blocks is restored, the check of the block's owner fails.
+     * Opens the file, or silently recreates it if it is missing or corrupt. The loss is detected later, because
+     * restoring a queue verifies the owner tag in each of its blocks.
      */
     private BlockFile openOrCreate(int fileNumber) throws IOException {
         try {

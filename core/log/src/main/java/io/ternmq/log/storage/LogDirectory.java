@@ -8,8 +8,8 @@ import java.util.List;
  * A directory of the log's storage. Any engine thread may use it. An application thread must never use it, because
  * interrupting that thread would close the files.
  *
- * <p>Callers follow the rules of Windows on every system: a mapped file is not deleted, renamed or truncated, an open
- * file is not replaced, and the name of a deleted file is not reused while the file is open.
+ * <p>Callers must observe Windows' file restrictions on every operating system: a mapped file is not deleted, renamed
+ * or truncated, an open file is not replaced, and the name of a deleted file is not reused while the file is open.
  */
 public interface LogDirectory {
     /**

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Creates files and directories that only their owner can access, before they hold any data. Existing ones keep
- * their permissions, and file systems with neither POSIX permissions nor access lists apply their defaults.
+ * Creates files and directories that only their owner can access. The permissions are set before any data is written.
+ * Existing ones keep their permissions, and file systems with neither POSIX permissions nor access lists apply their
+ * defaults.
  */
 public final class OwnerOnly {
     private OwnerOnly() {}

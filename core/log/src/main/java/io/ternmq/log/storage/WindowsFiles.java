@@ -60,7 +60,7 @@ final class WindowsFiles {
                 change.run();
                 return;
             } catch (FileSystemException e) {
-                // A sharing violation has no exception class of its own.
+                // Java reports a Windows sharing violation as a plain FileSystemException.
                 boolean isInUse = e instanceof AccessDeniedException || e.getClass() == FileSystemException.class;
                 if (!isInUse || attempt == ATTEMPT_COUNT_MAX) {
                     throw e;

@@ -1,4 +1,4 @@
-/** Users outside a shard, and the files that hold secrets. */
+/** User accounts that are not stored in a shard, and the files that hold secrets. */
 @NullMarked
 package io.ternmq.node.account;
 

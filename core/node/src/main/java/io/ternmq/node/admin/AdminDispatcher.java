@@ -105,7 +105,7 @@ final class AdminDispatcher implements AutoCloseable {
         }
     }
 
-    /** Starts a call. The supplier blocks for its result, and throws only {@link AdminException}. */
+    /** Starts a call. The returned supplier waits for the result, and throws only {@link AdminException}. */
     Supplier<@Nullable Object> start(ShardHandle shard, AdminCaller caller, AdminCall call) {
         LocalShard local = shard.local();
         if (local != null) {

@@ -7,7 +7,7 @@ import java.util.function.Function;
 /** The entry point for clients' admin requests, which it authorizes and audits. Thread-safe. */
 public interface AdminEntry {
 
-    /** Returns the caller's view of the server, for a thread that may block. */
+    /** Returns an admin interface that acts with the caller's permissions. Its methods may block. */
     ServerAdmin as(AdminCaller caller);
 
     /**

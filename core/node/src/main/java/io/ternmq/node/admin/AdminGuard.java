@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks roles and writes the audit log, for every engine. */
+/** Checks the caller's role and writes the audit log for admin calls. All storage backends use this class. */
 public final class AdminGuard {
 
     /** The interval at which {@link #failedLogins} should be called. */

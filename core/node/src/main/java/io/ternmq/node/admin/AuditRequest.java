@@ -27,7 +27,9 @@ public record AuditRequest(String action, String subject, String who, Map<String
     private static final int VALUE_CHARS_MAX = 200;
     private static final String SUBJECT = "subject";
 
-    /** Builds the entry of a call from the parameters that its {@link Audited} annotation names. */
+    /**
+     * Builds the audit entry for a call. The operation's {@link Audited} annotation selects the parameters to record.
+     */
     static AuditRequest of(
             AdminCall call, Audited audited, AdminCaller caller, @Nullable String broker, String outcome) {
         Map<String, String> values = new LinkedHashMap<>();
@@ -69,7 +71,10 @@ public record AuditRequest(String action, String subject, String who, Map<String
         }
     }
 
-    /** Message bodies are never written to the audit log. A record with a secret must omit it from {@code toString}. */
+    /**
+     * Message bodies are never written to the audit log. A Java record that holds a secret must omit the secret from
+     * {@code toString}.
+     */
     private static void add(Map<String, String> values, String name, @Nullable Object value) {
         if (value instanceof Enum<?> constant) {
             values.putIfAbsent(name, constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The server as one caller sees it. Every call of every protocol passes here, and is authorized and audited. */
+/**
+ * The admin interface for one caller. Admin calls from all protocols go through this class, which authorizes and audits
+ * them.
+ */
 final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final ShardRouter router;
     private final AdminDispatcher dispatcher;

@@ -108,7 +108,10 @@ public final class ShardPortAdmin {
                 .callAs(principal, service -> request.apply(new ShardDiagnostics(shard, service))));
     }
 
-    /** Runs a schedule request of the client library, whose schedules are string maps, and encodes the affected ones. */
+    /**
+     * Runs a schedule request from the client library and returns the affected schedules, encoded. The library
+     * represents a schedule as a string map.
+     */
     public CompletableFuture<byte[]> schedules(
             Principal principal,
             HostAddress from,

@@ -59,10 +59,10 @@ public final class BackupCatalog {
     }
 
     /**
-     * Marks the files that {@link #verify} has rejected, so that the next backup reads them and copies the corrupt ones
-     * again. Writes nothing if there are none.
+     * Marks the files that failed {@link #verify}. The next backup rechecks marked files and copies the corrupt ones
+     * again. Writes nothing if no file failed.
      *
-     * @return whether there are any
+     * @return whether any file failed verification
      * @throws IOException if the store is read-only or locked
      */
     @SuppressWarnings("try") // the resource is only held, as a lock
@@ -81,7 +81,7 @@ public final class BackupCatalog {
         return true;
     }
 
-    /** Returns the given id, or all ids, newest first; at least one. */
+    /** Returns the given backup id or, if it is null, all backup ids, newest first. The result is never empty. */
     static List<String> select(BackupStore store, @Nullable String id) throws IOException {
         List<String> ids = BackupManifest.ids(store);
         if (ids.isEmpty()) {
@@ -130,7 +130,7 @@ public final class BackupCatalog {
      * Deletes old backups; the caller must hold the lock. Manifests are deleted first, so an interruption leaves only
      * unused files.
      *
-     * @param keep 0 for all; a backup that is corrupt or lacks a file does not count
+     * @param keep the number of intact backups to keep; 0 keeps all
      * @param series the series to prune, or null for all. Other series are kept, so that a server that has lost its
      *     data does not push out the backups that still have it.
      * @throws IOException if a manifest cannot be read, since the files that it needs are then unknown

@@ -71,7 +71,10 @@ record BackupManifest(
      * @param log the pieces of the log, sorted by position
      */
     record ShardImage(long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log) {
-        /** Returns the newest base from which the given time can be restored, or the oldest base if there is none. */
+        /**
+         * Returns the newest replay starting point (base) that allows a restore to the given time. If none does,
+         * returns the oldest one.
+         */
         StoredBase baseFor(long untilMs) {
             StoredBase found = bases.get(0);
             for (StoredBase base : bases) {
@@ -95,7 +98,10 @@ record BackupManifest(
         }
     }
 
-    /** Returns the id for a time. It sorts after the newest id even if the clock was set back. */
+    /**
+     * Returns the id for a backup taken at the given time. The id sorts after {@code newest} even if the clock was set
+     * back.
+     */
     static String newId(long timeMs, @Nullable String newest) {
         long afterMs = newest == null ? 0 : ID.parse(newest, Instant::from).toEpochMilli() + 1;
         return ID.format(Instant.ofEpochMilli(Math.max(timeMs, afterMs)));
@@ -120,8 +126,8 @@ record BackupManifest(
     }
 
     /**
-     * Returns the earliest time to which all shards can be restored. It is after {@link #timeMs} if there is no such
-     * time.
+     * Returns the earliest time to which all shards can be restored. A result later than {@link #timeMs} means that no
+     * such time exists.
      */
     long earliestMs() {
         return shards.stream().mapToLong(ShardImage::earliestMs).max().orElseThrow();

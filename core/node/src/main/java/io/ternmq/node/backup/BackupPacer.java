@@ -8,7 +8,10 @@ import org.agrona.concurrent.EpochClock;
 
 /** Limits a backup's rate, and aborts it on request. {@link #stop} is thread-safe. */
 public final class BackupPacer {
-    /** The most lost time that a backup may make up by exceeding its rate limit after a stall, such as an fsync. */
+    /**
+     * After a stall, such as an fsync, a backup may exceed its rate limit to catch up. It catches up by at most this
+     * much time.
+     */
     private static final long BURST_MS = 250;
 
     private static final double SECOND_MS = 1_000;

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file of a backup: a range of a log or checkpoint. Its name identifies its content, so backups can share it.
+ * A file of a backup: a range of a log or checkpoint. The file name identifies the content, so several backups can
+ * share the file.
  *
  * @param owner names the log or checkpoint
  * @param position within the log or checkpoint

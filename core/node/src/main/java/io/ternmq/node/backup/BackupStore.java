@@ -10,12 +10,15 @@ import java.util.ServiceLoader;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** The files at a backup's destination. Names are flat, of letters, digits, dots and hyphens. Not thread-safe. */
+/**
+ * The files at a backup's destination. There are no subdirectories, and names consist of letters, digits, dots and
+ * hyphens. Not thread-safe.
+ */
 public interface BackupStore {
     /** Opens destinations that are not directories. Implementations are found by {@link ServiceLoader}. */
     interface Provider {
         /**
-         * Returns the store, or null for another scheme. Does not connect.
+         * Returns the store, or null if this provider does not handle the destination's URL scheme. Does not connect.
          *
          * @throws IllegalArgumentException if the destination is invalid
          */
@@ -46,7 +49,7 @@ public interface BackupStore {
                 + " directory, or s3+https://HOST/BUCKET/PREFIX with the module ternmq-s3 on the class path)");
     }
 
-    /** Returns the destination as it may be shown, without secrets. */
+    /** Returns the destination for display, with any secrets removed. */
     String location();
 
     /**

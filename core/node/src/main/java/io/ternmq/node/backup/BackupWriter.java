@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one backup. It copies what the store lacks of each shard, and then writes the manifest. Until then the store's
- * other backups are untouched. Not thread-safe; blocks on the server and the store.
+ * Takes one backup. For each shard, copies the data that the backup store does not have yet. The manifest is written
+ * last. Until then the store's other backups are untouched. Not thread-safe; blocks on the server and the store.
  */
 public final class BackupWriter {
     private final ServerAdmin source;
@@ -80,7 +80,8 @@ public final class BackupWriter {
         boolean continues = true;
         long copiedBytes = 0;
         String keyFingerprint = "";
-        // The metadata shard goes last. The others copy topics from it, so they must not be ahead of it.
+        // Back up the metadata shard last. The other shards copy their topics from it, so its backup must not be older
+        // than theirs.
         for (int number = images.length - 1; number >= 0; number--) {
             int step = images.length - number;
             var shard = new ShardBackup(
@@ -104,8 +105,9 @@ public final class BackupWriter {
     }
 
     /**
-     * Returns the newest readable backup, if it has the same number of shards. Backups with another restore id are
-     * skipped, so that a restored server and its original never continue, and then prune, each other's series.
+     * Returns the newest readable backup, if it has the same number of shards. Skips backups with a different restore
+     * id. This keeps the backups of a restored server separate from those of the original server, so that neither
+     * server prunes the other's backups.
      */
     private @Nullable BackupManifest previous(List<String> ids, String restoreId, int shardCount) {
         for (String id : ids) {

@@ -22,8 +22,8 @@ final class CorruptPieces {
     private static final long SAMPLE_BYTES_MIN = 32L * 1024 * 1024;
 
     /**
-     * The most bytes of the previous backup that are spot-checked. That much can be read before a bucket's lock
-     * expires, even at the lowest rate limit.
+     * The maximum number of bytes of the previous backup to spot-check. Even at the lowest rate limit, the check then
+     * ends before the lock on the bucket expires.
      */
     private static final long SAMPLE_BYTES_MAX = 256L * 1024 * 1024;
 
@@ -44,7 +44,7 @@ final class CorruptPieces {
         store.put(piece.name() + MARKER_SUFFIX, text, text.length);
     }
 
-    /** Returns the names of the pieces that these files mark. */
+    /** Returns the names of the backup pieces that have a corruption marker among the given files. */
     static List<String> marked(Set<String> files) {
         return files.stream()
                 .filter(name -> name.endsWith(MARKER_SUFFIX))

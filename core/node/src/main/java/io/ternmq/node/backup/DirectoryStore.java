@@ -23,7 +23,7 @@ final class DirectoryStore implements BackupStore {
     private static final String LOCK = "backup.lock";
     private static final String TEMPORARY = "backup.tmp";
 
-    /** The JDK keeps a native buffer as large as a thread's largest transfer. */
+    /** Limits the size of one read or write, because the JDK caches a native buffer of that size for each thread. */
     private static final int TRANSFER_BYTES_MAX = 1024 * 1024;
 
     private final Path path;

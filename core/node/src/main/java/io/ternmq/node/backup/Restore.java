@@ -51,8 +51,8 @@ public final class Restore {
     static final String MARKER = DataFormat.RESTORING;
 
     /**
-     * The key of a random id that each restore writes into its logs. A restored log equals the original up to the
-     * restore point, so only this id tells their backups apart.
+     * The setting that holds the restore id, a random value that each restore writes into the logs. A restored log
+     * equals the original up to the restore point, so only this id distinguishes backups of the two logs.
      */
     static final SettingKey ID = new SettingKey(SettingKey.BACKUP, "restore-id");
 
@@ -60,7 +60,7 @@ public final class Restore {
     private static final String SHARDS = "shards";
     private static final String KEY = "access.key";
 
-    /** Ignored, because a freshly formatted volume has this directory. */
+    /** A data directory that contains only this entry counts as empty, because a freshly formatted volume has it. */
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final BackupStore store;
@@ -85,8 +85,8 @@ public final class Restore {
     }
 
     /**
-     * Selects the backup: the one given by id, or else the oldest that covers the time, or the newest if no time is
-     * given.
+     * Selects the backup with the given id. Without an id, selects the oldest backup that covers {@code untilMs}, or
+     * the newest backup if there is no time limit.
      *
      * @param untilMs data stored after this time is left out; {@link #EVERYTHING} for no limit
      * @throws IOException if no backup fits; the message says which times can be restored
@@ -120,7 +120,7 @@ public final class Restore {
         return manifest.summary(store);
     }
 
-    /** Returns whether the backup's secrets were encrypted with this key, or it has none. */
+    /** Returns true if the backup's secrets were encrypted with this key, or if the backup has no secrets. */
     public boolean fits(byte[] key) {
         return manifest.keyFingerprint().isEmpty()
                 || manifest.keyFingerprint().equals(Authentication.keyFingerprint(key));

@@ -40,7 +40,7 @@ final class ShardBackup {
     private final BackupPacer pacer;
     private final @Nullable BackupManifest previous;
 
-    /** What earlier attempts have copied, by position. */
+    /** The pieces that earlier attempts of this backup have copied, by log position. */
     private final NavigableMap<Long, BackupPiece> copied = new TreeMap<>();
 
     private Tail copiedTail = Tail.NONE;
@@ -154,8 +154,8 @@ final class ShardBackup {
                 missing.stream().mapToLong(range -> range.end() - range.begin()).sum();
         long bytesBefore = copiedBytes;
         listener.onProgress(0, totalBytes);
-        // A lost piece is copied again with its old bounds. It thus gets its old name, which also repairs the older
-        // backups.
+        // Copy a lost piece again with the same start and end, so that it gets the same file name. This also repairs
+        // the older backups that refer to that file.
         NavigableSet<Long> ends = new TreeSet<>(List.of(Long.MAX_VALUE));
         if (shared != null) {
             shared.log().stream().filter(piece -> !piece.isCorrupt()).forEach(piece -> ends.add(piece.end()));

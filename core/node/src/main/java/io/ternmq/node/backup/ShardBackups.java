@@ -76,14 +76,14 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         }
     }
 
-    /** Returns how often to check whether a backup is due. The result divides the backup interval. */
+    /** Returns how often to check whether a backup is due. The checks split the backup interval evenly. */
     static long checkMs(long intervalMs) {
         return intervalMs / ((intervalMs - 1) / CHECK_MS_MAX + 1);
     }
 
     /**
-     * Rounds to the nearest periodic check. Otherwise a check that runs a millisecond early would delay the backup by a
-     * whole period.
+     * Returns whether a backup is due, rounding the due time to the nearest periodic check. Without rounding, a check
+     * that runs a millisecond early would leave the backup to the next check.
      */
     static boolean isDue(long nowMs, long dueMs, long intervalMs) {
         return dueMs - nowMs <= checkMs(intervalMs) / 2;
@@ -192,7 +192,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     backup.copiedBytes(),
                     backup.bytes());
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
-            // Pause even if storing the backup time fails, because rapid repeats would prune the older backups.
+            // Set the pause before storing the backup time, which may fail. Without the pause, backups would repeat
+            // rapidly and the older ones would be pruned.
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
             put(LAST_OWN, Long.toString(startMs));
         } catch (InterruptedIOException stopped) {
@@ -274,7 +275,10 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         }
     }
 
-    /** Stops a running backup. Does not interrupt it, because that would close the files of a log that it reads. */
+    /**
+     * Stops a running backup without interrupting its thread. An interrupt would close the log files that the thread is
+     * reading.
+     */
     @Override
     public void close() {
         Run running;

@@ -14,10 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a tunnel at a gateway. It connects to the shard's leader, and ignores the address that it is given. */
+/**
+ * The gateway's side of a tunnel. This channel always connects to the shard's leader, and ignores the address passed to
+ * {@code connect}.
+ */
 final class GatewayEnd extends TunnelEnd {
 
-    /** The connect timeout. It is longer than the time for which a call waits for a leader. */
+    /** The connect timeout. It exceeds the time that a call may wait for a leader to be elected. */
     private static final long CONNECT_MS_MAX = 10_000;
 
     private static final long BUSY_RETRY_MS = 20;
@@ -81,7 +84,8 @@ final class GatewayEnd extends TunnelEnd {
             }
             isSending = true;
             call(new GatewayRequest.SendFromGateway(open.id(), chunk), isRead -> {
-                // The result is ignored: if the tunnel has ended, a receive reports that after the last responses.
+                // Ignore the result. If the tunnel has ended, the receive side detects that after reading the remaining
+                // responses.
                 flushed.removeBytes(chunk.length);
                 isSending = false;
                 resumeWriting();

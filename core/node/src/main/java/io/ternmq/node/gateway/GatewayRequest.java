@@ -20,7 +20,10 @@ sealed interface GatewayRequest {
         }
     }
 
-    /** Completes once the adapter has read the bytes, or with false if the tunnel has ended. */
+    /**
+     * Sends bytes to the protocol adapter, and completes once the adapter has read them. The result is false if the
+     * tunnel has ended.
+     */
     record SendFromGateway(long id, byte[] bytes) implements GatewayRequest, ShardRequest<Boolean> {
 
         @Override

@@ -38,7 +38,10 @@ final class LeaderEnd extends TunnelEnd {
         pipeline().addLast(new LastBytes());
     }
 
-    /** Runs the step on the event loop. Returns false if there is none yet, or it has stopped. Thread-safe. */
+    /**
+     * Runs the step on the event loop. Returns false if the channel has no event loop yet, or the loop has stopped.
+     * Thread-safe.
+     */
     boolean submit(Consumer<LeaderEnd> step) {
         try {
             eventLoop().execute(() -> step.accept(this));
@@ -113,7 +116,10 @@ final class LeaderEnd extends TunnelEnd {
         }
     }
 
-    /** Waits for bytes for the client. Only the last chunk may exceed the limit, by a few KiB. */
+    /**
+     * Waits until there are bytes to send to the client. Only the tunnel's final chunk may exceed {@code bytesMax}, by
+     * a few KiB.
+     */
     void poll(int bytesMax, Consumer<Tunnels.Chunk> next) {
         if (isOpen()) {
             poller = next;
@@ -146,7 +152,7 @@ final class LeaderEnd extends TunnelEnd {
         if (bytes.length > 0) {
             next.accept(new Tunnels.Chunk(bytes, flushed.totalPendingWriteBytes(), false));
         } else if (!flushed.isEmpty() && isOpen() && pollBytesMax > 0) {
-            doWrite(flushed); // the listener of a completed empty write has flushed more bytes
+            doWrite(flushed); // completing an empty write ran its listener, which flushed more bytes
         }
     }
 

@@ -31,7 +31,10 @@ public final class ReplicaReads {
 
     private static final long OFFER_MS = 500;
 
-    /** After a failed read, the replica is reported as unreadable in this many of the periodic offers to the leader. */
+    /**
+     * This node periodically tells the leader whether its replica can serve reads. After a failed read, this many of
+     * those reports say that it cannot.
+     */
     private static final int OFFERS_AFTER_FAILURE = 20;
 
     private final Node node;
@@ -61,7 +64,7 @@ public final class ReplicaReads {
 
     /**
      * @param host the advertised host
-     * @param lagMin the number of unread messages in a queue from which this node serves its consumer
+     * @param lagMin this node serves a consumer only if the consumer lags by at least this many messages in the queue
      * @param sources indexed by shard number; empty if this node serves no reads
      */
     public ReplicaReads(Node node, String host, long lagMin, List<Source> sources) {
@@ -73,7 +76,7 @@ public final class ReplicaReads {
         this.suspendedOffers = new AtomicIntegerArray(sources.size());
     }
 
-    /** Sends offers until the node closes. */
+    /** Starts advertising this node's replicas to the leaders periodically, until the node closes. */
     public void start() {
         if (!sources.isEmpty()) {
             node.internalCaller().callerLoop().later(OFFER_MS, this::start);
@@ -110,7 +113,10 @@ public final class ReplicaReads {
                 : null;
     }
 
-    /** Returns the name by which the shard's leader knows this node's offers; empty if there are none. */
+    /**
+     * Returns the name under which this node advertises its replica to the shard's leader; empty if this node serves no
+     * reads.
+     */
     String name(int shard) {
         return sources.isEmpty() ? "" : sources.get(shard).name();
     }

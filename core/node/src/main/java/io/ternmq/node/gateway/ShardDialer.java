@@ -29,7 +29,8 @@ public final class ShardDialer {
     /**
      * What the leader knows about the gateway of a tunnel.
      *
-     * @param externalAddress HOST:PORT for routes; empty for a client that reaches the nodes directly
+     * @param externalAddress the HOST:PORT to advertise in topic routes; empty for a client that reaches the nodes
+     *     directly
      * @param follower the gateway's node if it reads records from its own replica, or else empty
      */
     public record Origin(int shard, int shardCount, String externalAddress, String follower) {

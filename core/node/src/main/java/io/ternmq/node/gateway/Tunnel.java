@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's byte stream to the MQTT server, which runs at the metadata shard's leader: on this node or another. At
- * most one chunk is in flight in each direction, so a slow end pauses the other. The chunks are charged to the memory
- * budget. Confined to the client's event loop.
+ * Carries a client's byte stream to the MQTT server. That server runs on the leader of the metadata shard, which may be
+ * another node. At most one chunk is in flight in each direction, so a slow end pauses the other. The chunks are
+ * charged to the memory budget. Confined to the client's event loop.
  */
 public final class Tunnel implements Caller {
     /** The bytes that each direction may hold without an additional memory charge. */

@@ -55,16 +55,17 @@ public final class Tunnels implements AutoCloseable {
         static final Chunk END = new Chunk(TunnelEnd.NO_BYTES, 0, true);
     }
 
-    /** @param opener the client that opened the tunnel; it reports itself as open while its node is connected */
+    /**
+     * @param opener the client that opened the tunnel; it counts as open as long as the node that it represents is
+     * connected
+     */
     private record Opened(String protocol, Client opener, LeaderEnd end) {}
 
     private Tunnels(Node node) {
         this.node = node;
     }
 
-    /**
-     * Registers the requests by which the node's shards accept tunnels, and by which followers offer to serve reads.
-     */
+    /** Registers the request types for tunnels, and the request type with which a follower offers to serve reads. */
     public static void register(Node node) {
         node.register(GatewayRequest.class, TunnelRequest.class, ReplicaReads.OfferReads.class);
         node.provide(Tunnels.class, shard -> new Tunnels(node));

@@ -90,7 +90,7 @@ public final class DirectSender {
         }
         Send send =
                 new Send(profile, record.topic(), shard.brokerName(), Send.ANY_PARTITION, List.of(Outgoing.of(record)));
-        // even after a rejection, the first attempt may have been stored
+        // report any failure of the retry as an unknown outcome, because the first attempt may have stored the message
         messaging.send(caller, send, Callback.of(callback::onSuccess, failure -> callback.onUnknown(detail)));
     }
 }

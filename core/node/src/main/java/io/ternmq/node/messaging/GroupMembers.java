@@ -55,7 +55,10 @@ public final class GroupMembers {
         return DelayLevels.allMs();
     }
 
-    /** Returns why the connection may not join these further groups, or null if it may. */
+    /**
+     * Checks whether the connection may join these additional groups. Returns null if so, or else the reason for the
+     * rejection.
+     */
     public @Nullable String checkJoinLimits(
             Connection connection,
             String clientId,
@@ -163,7 +166,10 @@ public final class GroupMembers {
         return membership.producerGroups();
     }
 
-    /** Throws unless the member's user may receive the record that an operator sends to it. */
+    /**
+     * Checks that the member's user is authorized to receive a record that an operator sends directly to the member.
+     * Throws if not.
+     */
     public void requireDeliver(Member member, String group, byte[] record) {
         broker.consumerInspector().requireDeliver(member, group, record);
     }

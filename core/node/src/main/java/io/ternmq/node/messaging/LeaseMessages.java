@@ -112,7 +112,7 @@ record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Rece
 
         @Override
         public void onUnknown(String detail) {
-            // The outcome is known after all: the failed receive has released its leases.
+            // Report a rejection rather than an unknown outcome, because the failed receive has released its leases.
             callback.onRejected(new RejectedException(ErrorCode.FAILED, detail));
         }
     }

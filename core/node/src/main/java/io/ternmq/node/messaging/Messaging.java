@@ -22,8 +22,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends, receives and settles across all shards. One instance per node; thread-safe. Call each method on the caller's
- * event loop, where its callback then runs once, possibly before the method returns.
+ * Sends, receives and acknowledges messages across all shards. One instance per node; thread-safe. Call each method on
+ * the caller's event loop. The callback runs once on that loop, possibly before the method returns.
  */
 public final class Messaging {
     final ShardRouter router;
@@ -70,9 +70,9 @@ public final class Messaging {
     }
 
     /**
-     * Stores all the messages in one shard. That is the shard named in the send, if any; otherwise the shard for the
-     * messages' ordering key; otherwise the shard for their id; otherwise the next shard in round-robin order that
-     * accepts them.
+     * Stores all the messages in one shard. The shard is chosen by the first of these that is present: the shard named
+     * in the request, the ordering key, the message id. If none is present, the shards are tried round-robin until one
+     * accepts the messages.
      */
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         try {
@@ -85,8 +85,7 @@ public final class Messaging {
 
     /**
      * Stores messages in the shard that their ordering key maps to, for senders that do not apply TernMQ's partitioner
-     * themselves. If the topic was created before the unified partitioner was introduced, the messages stay in the
-     * shard at which they arrived.
+     * themselves. For an older topic that predates this partitioner, the messages stay in the shard that received them.
      */
     public void sendByKey(
             ShardMessaging arrivedAt,
@@ -140,8 +139,8 @@ public final class Messaging {
             throw new IllegalArgumentException("shards: none (expected: at least one of " + router.count() + ")");
         }
         if (shards.size() > 1) {
-            // the counter is keyed by a hash, because the group and topic names are not validated yet and could be
-            // arbitrarily long
+            // the round-robin counter is keyed by a hash, because the group and topic names are not validated yet and
+            // could be arbitrarily long
             String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
             Collections.rotate(
                     shards, -Math.floorMod(receiveTurns.counter(source).getAndIncrement(), shards.size()));

@@ -44,8 +44,8 @@ public final class History {
     private static final HistoryDirectory.Span MONTH = new HistoryDirectory.Span(COARSE_MS, 288, MONTH_MS, SERIES_MAX);
 
     /**
-     * If more group and topic pairs than this have a lag entry, lags are refreshed once a minute instead of with every
-     * sample.
+     * If lag is tracked for more than this many (group, topic) pairs, the lags are refreshed once a minute instead of
+     * with every sample.
      */
     private static final int LAGS_EACH_TIME_MAX = 2_000;
 

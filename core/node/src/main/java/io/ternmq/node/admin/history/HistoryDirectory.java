@@ -90,8 +90,8 @@ final class HistoryDirectory {
     }
 
     /**
-     * Returns whether the oldest file has expired. That is the case once even the second-oldest file starts before the
-     * beginning of the retention period.
+     * Returns whether the oldest file has expired. A file ends where the next one starts, so this checks whether the
+     * second file starts before the retention period.
      */
     private boolean isOldestExpired(long nowMs) {
         Long second = files.higherKey(files.firstKey());

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * A file with minutes or hours of metric history. One row is appended per timestamp. A series gets a column with its
- * first non-zero value, and is 0 in rows that end before its column. Big-endian, sizes in bytes:
+ * A file with minutes or hours of metric history. One row is appended per timestamp. A column is added when a series
+ * first has a non-zero value. In rows that lack the column, the series counts as 0. Big-endian, sizes in bytes:
  * <pre>
  *   file:    "TERNHIS1", records
  *   record:  content length 4 | CRC-32C of the content 4 | content
@@ -153,7 +153,7 @@ final class HistoryFile {
     }
 
     interface Sink {
-        /** Names the next column. */
+        /** Receives the name of the next column. */
         void column(String name);
 
         /** @param values two bytes per column; valid only during the call */

@@ -27,11 +27,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Samples the metrics that rules evaluate. Admin threads only. */
+/** Samples the metrics that alert rules evaluate. Admin threads only. */
 record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     private static final int PERCENT = 100;
 
-    /** @param metrics the metrics that rules use; others may be omitted */
+    /** @param metrics the metrics that alert rules use; the result may omit any other metric */
     Reading read(AdminService adminService, Set<AlertMetric> metrics) {
         boolean wantsLags = metrics.contains(AlertMetric.LAG_MESSAGES)
                 || metrics.contains(AlertMetric.LAG_SECONDS)

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Converts broker state to series with RocketMQ's names and labels. Admin threads only. */
+/** Converts broker state to metric series with RocketMQ's names and labels. Admin threads only. */
 record BrokerSeries(Broker broker) {
     private static final String REST = QueueSeries.REST;
 

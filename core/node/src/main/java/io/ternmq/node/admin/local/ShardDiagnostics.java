@@ -94,7 +94,8 @@ public final class ShardDiagnostics {
     }
 
     /**
-     * Reads records from a group's committed offsets on, and returns how many remain after them.
+     * Reads records, starting at the group's committed offsets. Returns the number of records that remain after those
+     * read.
      *
      * @param partition null for all
      */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean isRemotelyReachable) {
     private static final long MIB = 1024 * 1024;
 
-    /** A node without a heartbeat for longer than this is considered down rather than busy. */
+    /** A node that has sent no heartbeat for longer than this is considered down rather than busy. */
     private static final long NODE_UNREACHABLE_MS = 10_000;
 
     private static final long NODE_LAG_BATCHES = 1_000;

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The clients of all shards. Most have a connection to each shard, and are listed once with all their addresses. */
+/**
+ * The clients of all shards. A client usually has one connection per shard, but is listed only once, with all its
+ * addresses.
+ */
 record AllMembers(ShardCalls calls) implements MemberAdmin {
     /**
      * The suffix that turns a client's key into a page cursor. A shard sorts by key and then address, so this cursor

@@ -84,8 +84,8 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
     }
 
     /**
-     * Returns the result of the shard that has the message. Throws if no shard returned the message; if a shard was
-     * unreachable, and so might have it, that shard's failure is thrown.
+     * Returns the result of the shard that has the message. Throws if no shard returned the message. If a shard was
+     * unreachable, its failure is the one thrown, because that shard might have the message.
      */
     <T> ShardCalls.Part<T> find(String id, Function<AdminAreas, T> lookup, Function<T, MessageView> message) {
         List<ShardCalls.Part<T>> parts = calls.each(lookup);

@@ -127,9 +127,9 @@ record AllMonitors(ShardCalls calls) implements MonitorAdmin {
     }
 
     /**
-     * Returns a shard's value at the given time. Shards take their samples independently, and late under load, so a
-     * shard may have no point at that time. Within a short gap its previous value is repeated; otherwise the sum over
-     * all shards would appear to drop.
+     * Returns a shard's value at the given time. Shards sample independently and may be late under load, so a shard may
+     * have no sample at that time. A short gap is filled with the previous value, so that the sum over all shards does
+     * not appear to drop.
      */
     private static double valueAt(NavigableMap<Long, Double> values, long timeMs, long gapMsMax) {
         Map.Entry<Long, Double> before = values.floorEntry(timeMs);

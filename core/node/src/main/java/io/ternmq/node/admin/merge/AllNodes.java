@@ -49,8 +49,8 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
     }
 
     /**
-     * Converts a node's status in one shard to its cluster-wide form. A node serves each shard on a separate port, and
-     * is identified by its port for the metadata shard.
+     * Converts a node status reported by one shard to the cluster-wide form. A node has one port per shard, and the
+     * cluster-wide form identifies the node by the metadata shard's port.
      */
     private NodeStatus inShard(NodeStatus node, ShardHandle shard) {
         int colon = node.address().lastIndexOf(':') + 1;

@@ -107,8 +107,8 @@ final class AllTopics implements TopicAdmin {
     }
 
     /**
-     * Applies the change to every shard. Dead-letter topics are not replicated, and each shard needs the retention
-     * setting before its first dead letter.
+     * Applies the change to every shard. This is needed for dead-letter topics, whose settings are not copied between
+     * shards. Each shard needs the retention setting before it stores its first dead letter.
      */
     private TopicView putEverywhere(String name, Change change) {
         Change whole = new Change(

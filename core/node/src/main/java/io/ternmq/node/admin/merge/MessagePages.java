@@ -84,7 +84,7 @@ record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boole
                 .orElse(null);
     }
 
-    /** One shard's page, and the part of it that was not taken yet. */
+    /** A page from one shard, with the items that have not been merged yet. */
     private final class Source {
         private final ShardHandle shard;
         private final Page<T> page;
@@ -112,8 +112,8 @@ record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boole
         }
 
         /**
-         * Sets the position in the item's queue to the item's offset, or to the next offset if {@code isAbove} is
-         * true.
+         * Stores the item's offset in {@code positions}, keyed by queue number. Stores the offset plus one if
+         * {@code isAbove} is true.
          */
         private void place(Map<Integer, Long> positions, T item, boolean isAbove) {
             MessageView at = message.apply(item);

@@ -49,9 +49,9 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     }
 
     /**
-     * Waits until every shard has the same settings for a topic or group as the metadata shard or, after a deletion,
-     * no longer has it. Shards that still differ after a few seconds are recorded as missing from the result; they
-     * catch up later.
+     * Waits until a change to a topic or group, or its deletion, has spread from the metadata shard to all other
+     * shards. Shards that still differ after a few seconds are recorded as missing from the result; they catch up
+     * later.
      *
      * @return whether all reachable shards match the metadata shard
      */

@@ -114,8 +114,8 @@ public final class ShardCalls {
     }
 
     /**
-     * Returns the results of the shards that succeeded, at least one. Shards that are unreachable or lack the resource
-     * are skipped, unless no shard succeeded, in which case such a rejection is thrown. Any other rejection is always
+     * Returns the results of the shards that succeeded, at least one. Skips shards that are unreachable or lack the
+     * resource. If that leaves no shard, throws the rejection of a skipped shard. Any other kind of rejection is always
      * thrown.
      */
     <T> List<Part<T>> successful(List<Part<T>> parts) {
@@ -136,7 +136,7 @@ public final class ShardCalls {
         return successful;
     }
 
-    /** Returns the results of all shards, as {@link #successful} selects them. */
+    /** Runs the operation on all shards and returns the {@linkplain #successful successful} results. */
     <T> Stream<T> all(Function<AdminAreas, T> operation) {
         return successful(each(operation)).stream().map(Part::value);
     }
