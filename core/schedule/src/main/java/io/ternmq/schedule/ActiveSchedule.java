@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The runtime state of a schedule, including its next tick. Schedule thread only. */
 final class ActiveSchedule {
-    /** A tick that is this late counts as missed. */
+    /** A scheduled run (tick) that is this late counts as missed. */
     static final long LATE_MS = 60_000;
     /** The maximum number of missed ticks to catch up on; older ones are skipped. */
     static final int CATCH_UP_MAX = 1_000;
 
     private static final int NEXT_SHOWN = 5;
     /**
-     * If the stored progress is further in the future than this, the clock is assumed to have been wrong when the
-     * progress was stored, and ticks restart from the current time.
+     * How far in the future the stored progress may be. Beyond that, the clock is assumed to have been wrong when the
+     * progress was stored, and the schedule restarts from the current time.
      */
     private static final long CLOCK_BACK_MS_MAX = 3_600_000;
 
@@ -56,7 +56,7 @@ final class ActiveSchedule {
         return dueMs;
     }
 
-    /** Returns the tick to send now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
+    /** Returns the fire time whose message is due now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
     long tick(long nowMs) {
         long first = ticks.after(progress.doneMs());
         if (first >= nowMs - LATE_MS) {

@@ -22,8 +22,8 @@ final class CronDays {
     /** The days n of all {@code nW} items: the day from Monday to Friday that is nearest to day n. */
     private final BitSet nearDays = new BitSet();
     /**
-     * The offsets n of all {@code L-nW} items: the day from Monday to Friday that is nearest to n days before the last
-     * day of the month.
+     * The offsets n of all {@code L-nW} items: take the day n days before the last day of the month, then the nearest
+     * day from Monday to Friday.
      */
     private final BitSet nearDaysBeforeLast = new BitSet();
 

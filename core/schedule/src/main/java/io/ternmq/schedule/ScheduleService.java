@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the schedules. All work happens on one dedicated thread, which exists only while it is needed. Any thread may
- * call, and blocks until the work is done.
+ * Runs the schedules. All work happens on one dedicated thread, which exists only while it is needed. The methods may
+ * be called from any thread, and block until their work is done.
  */
 public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
 
@@ -31,10 +31,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
     /** The maximum sleep before the clock is checked again, since it may have been adjusted. */
     private static final long SLEEP_MS_MAX = 10_000;
 
-    /**
-     * The maximum number of send rounds that awaitIdle waits for. This is more than are needed to catch up on missed
-     * ticks.
-     */
+    /** The maximum number of send rounds that awaitIdle waits for. It is enough to catch up on all missed runs. */
     private static final int SETTLE_ROUNDS_MAX = 2 * ActiveSchedule.CATCH_UP_MAX;
 
     private static final long KEEP_THREAD_S = 15;

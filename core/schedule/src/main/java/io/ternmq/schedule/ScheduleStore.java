@@ -25,7 +25,7 @@ public interface ScheduleStore {
     /**
      * The message of one run.
      *
-     * @param properties under their wire names
+     * @param properties the message properties, keyed by the names used on the wire
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record TickMessage(String topic, String id, long sentMs, Map<String, String> properties, byte[] body) {}
@@ -39,7 +39,7 @@ public interface ScheduleStore {
     /** Rejects a topic that a schedule cannot send to. Any thread; does not block. */
     void checkTopic(String topic);
 
-    /** Returns all schedules by name, or empty if no other process has changed any since the last call. */
+    /** Returns all schedules by name. Returns empty if no other process has changed a schedule since the last call. */
     Optional<Map<String, Stored>> readIfChanged();
 
     boolean put(String name, Stored schedule);

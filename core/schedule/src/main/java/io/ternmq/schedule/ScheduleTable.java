@@ -127,8 +127,8 @@ final class ScheduleTable {
     }
 
     /**
-     * Sets the start time of an interval schedule that has none. It starts now, unless it replaces a schedule with the
-     * same interval, whose start time it then keeps.
+     * Sets the start time of an interval schedule that has none. If it replaces a schedule with the same interval, it
+     * inherits that start time. In all other cases it starts now.
      */
     private static ScheduleDefinition withStartTime(
             ScheduleDefinition definition, @Nullable ActiveSchedule before, long nowMs) {
@@ -202,8 +202,7 @@ final class ScheduleTable {
                     sendTick(active, tickMs, nowMs);
                 }
             } catch (AdminException | StaleException e) {
-                // The message may have been stored. The schedules are reloaded before the retry, which shows whether it
-                // was.
+                // The message may have been stored. Reloading the schedules before the retry will show whether it was.
                 active.retryAt(nowMs + RETRY_MS, String.valueOf(e.getMessage()));
             } catch (RuntimeException e) { // caught so that the other schedules keep running
                 LOG.error(

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks forward jumps of the wall clock, called gaps here. A gap is caused by a clock adjustment or by downtime, and
- * the two cannot be told apart. A briefly wrong clock must not make retention delete recent messages, so a gap does
- * not count towards the age of the data written before it. Keeping that data longer needs no more disk space than
- * running without the gap would. The gaps are persisted as a setting in the log. Shard thread only.
+ * the two cannot be told apart. A briefly wrong clock must not make retention delete recent messages, so a gap does not
+ * count towards the age of the data written before it. This needs no extra disk space, because nothing is written
+ * during a gap. The gaps are persisted as a setting in the log. Shard thread only.
  */
 final class ClockJumps {
     static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");
@@ -27,7 +27,10 @@ final class ClockJumps {
     private static final long MIN_GAP_MS = TimeUnit.MINUTES.toMillis(1);
     private static final String SEPARATOR = " ";
 
-    /** Data written before {@code endMs} is {@code ms} younger than its timestamp suggests. */
+    /**
+     * A clock jump of {@code ms} that ended at {@code endMs}. Earlier data is that much younger than its timestamp
+     * says.
+     */
     private record Gap(long endMs, long ms) {}
 
     private final LongSupplier retentionMs;

@@ -3,8 +3,8 @@ package io.ternmq.shard;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports when shard time is far ahead of the wall clock: at the start, hourly while it lasts, and at the end. Shard
- * thread only.
+ * Reports when shard time is far ahead of the wall clock: when the skew appears, hourly while it lasts, and when it
+ * ends. Shard thread only.
  */
 final class ClockSkewMonitor {
     /** The largest lead of shard time over the wall clock that is not reported. */

@@ -14,11 +14,11 @@ import org.agrona.concurrent.NanoClock;
  * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time.
  *
  * <p>A replicated commit also costs CPU time on every node, so a replicated batch waits longer for many producers. That
- * only pays if they all wait for their responses, in which case hardly any send arrives during the commit. Otherwise
- * the longer wait is suspended. Shard thread only.
+ * helps only if the producers send synchronously. If many sends keep arriving during commits, the longer wait is
+ * suspended. Shard thread only.
  */
 final class GroupCommit {
-    /** The maximum gap between arrivals is an fsync's duration divided by this value. */
+    /** The normal wait for producers ends if none arrives within the fsync duration divided by this value. */
     private static final int ARRIVAL_GAP_DIVISOR = 4;
 
     private static final int LONG_WAIT_WRITERS_MIN = 16;
@@ -29,8 +29,8 @@ final class GroupCommit {
      */
     private static final long FAST_COMMIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
     /**
-     * A long wait counts as failed if more than (producers in the batch / this value) commands arrive during the
-     * commit.
+     * An extended wait for producers counts as failed if too many commands still arrive during the commit. The
+     * threshold is the number of producers in the batch divided by this value.
      */
     private static final int LATE_WRITERS_DIVISOR = 8;
 

@@ -81,7 +81,7 @@ final class Mailbox {
 
     /** Wakes the shard thread. Makes no system call if the thread is not sleeping. */
     void wake() {
-        VarHandle.fullFence(); // see isUnattended
+        VarHandle.fullFence(); // make earlier writes visible before reading sleeper; see isUnattended
         Thread thread = sleeper;
         if (thread != null) {
             LockSupport.unpark(thread);

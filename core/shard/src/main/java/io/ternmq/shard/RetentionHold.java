@@ -21,7 +21,7 @@ public final class RetentionHold {
         OfflineSettings.put(log, KEY, Long.toString(untilMs));
     }
 
-    /** Returns whether nothing may expire now. Shard thread only. */
+    /** Returns whether retention is currently suspended. Shard thread only. */
     public static boolean isActive(ShardState state, CommitLog log, long nowMs) {
         String untilMs = state.settings().get(KEY);
         return untilMs != null && nowMs < Long.parseLong(untilMs) && log.hasSpace(SPACE_BYTES_MIN, false);

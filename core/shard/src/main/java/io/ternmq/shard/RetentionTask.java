@@ -37,8 +37,8 @@ final class RetentionTask {
     private static final long COPY_PAUSE_MS = 2;
 
     /**
-     * The free space required to write the record that trims the log. It is small because trimming is what frees
-     * space. All other records leave more than this free.
+     * The free space required to write the record that trims the log. It is small because trimming is what frees space.
+     * Other writes are rejected earlier, so this space stays available.
      */
     private static final long RECORD_BYTES = 1_024;
 
@@ -66,7 +66,7 @@ final class RetentionTask {
     private long nextMs;
     private long target = NONE;
     /**
-     * The end of the log at the moment when all pending data before {@code target} had been delivered or copied;
+     * The log's end position, recorded once all pending data before {@code target} has been delivered or copied.
      * {@link #NONE} until then.
      */
     private long clearedPosition = NONE;
@@ -100,7 +100,7 @@ final class RetentionTask {
 
     /** Call before the first message is appended. */
     void begin(Consumer<Command> executor) {
-        // As a follower, this node may have applied a trim before it fsynced the messages copied for that trim.
+        // As a follower, this node may have deleted old segments before it fsynced the messages copied out of them.
         log.settleMovesNow();
         expiry.repair(executor);
     }
@@ -144,7 +144,10 @@ final class RetentionTask {
         return target != NONE && nowMs >= nextMs ? advance(nowMs, counting) + commandCount : commandCount;
     }
 
-    /** Abandons a trim that was planned under other settings, because it might delete data that must now be kept. */
+    /**
+     * Abandons a planned log trim if the retention settings have changed, because the trim might delete data that must
+     * now be kept.
+     */
     private void restartIfChanged() {
         boolean isActive = expiry.isActive();
         LogSettings.RetentionPolicy policy = log.retention();

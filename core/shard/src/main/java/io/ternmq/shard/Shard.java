@@ -53,8 +53,8 @@ public final class Shard implements AutoCloseable {
      */
     private static final int INLINE_ITERATIONS = 3;
     /**
-     * The most commands that an event loop executes inline when they need an fsync. With more commands queued, the
-     * event loop should read further requests instead of blocking on the fsync.
+     * The maximum number of commands that an event loop executes inline if they need an fsync. With more commands
+     * queued, the event loop should keep reading requests instead of blocking on the fsync.
      */
     private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
     /** A replicated shard executes no commands inline, because an event loop must never block on replication. */

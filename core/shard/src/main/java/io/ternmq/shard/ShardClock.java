@@ -14,10 +14,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>{@link #advance} and {@link #drainJumpMs} are for the shard thread only; the other methods are thread-safe.
  */
 final class ShardClock {
-    /**
-     * While shard time is ahead of the wall clock, it runs slow: of each elapsed interval, it drops the interval
-     * divided by this value.
-     */
+    /** Slows shard time while it is ahead of the wall clock. With a value of 8, shard time runs at 7/8 of real time. */
     private static final long SLOWDOWN_DIVISOR = 8;
 
     /** The largest clock difference that counts as normal slewing rather than as a jump. */
@@ -42,7 +39,8 @@ final class ShardClock {
 
     /** Advances and returns the shard time, in epoch milliseconds. Never decreases. */
     long advance() {
-        // Read the wall clock first; otherwise the time between the two reads counts twice and shard time runs ahead.
+        // Read the wall clock before the monotonic clock. In the opposite order, the time between the two reads would
+        // count twice and shard time would run ahead.
         long clockMs = clock.time();
         long nanos = nanoClock.nanoTime();
         long atLeastMs = atLeastMs(sample, nanos);
@@ -82,7 +80,8 @@ final class ShardClock {
      *     unchanged
      */
     long timeAtMs(long wallClockMs) {
-        // Read the wall clock last; otherwise the time between the two reads is waited for twice.
+        // Read the wall clock after the monotonic clock. In the opposite order, the time between the two reads would
+        // count twice and the result would be too late.
         long atLeastMs = atLeastMs(sample, nanoClock.nanoTime());
         long waitMs = wallClockMs - clock.time();
         return waitMs <= 0 ? wallClockMs : Math.max(wallClockMs, atLeastMs + waitMs - waitMs / SLOWDOWN_DIVISOR);

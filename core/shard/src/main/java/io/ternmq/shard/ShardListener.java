@@ -37,7 +37,7 @@ public interface ShardListener extends LogListener {
 
     /**
      * The wall clock jumped forward, because it was adjusted or the machine was off. The jump does not count towards
-     * the age of existing data, which retention deletes correspondingly later.
+     * the age of existing data, so retention deletes that data later.
      */
     default void clockJumped(long jumpMs) {}
 

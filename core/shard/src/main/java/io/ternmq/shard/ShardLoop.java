@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardLoop {
     /** The maximum number of commands per batch, which bounds the latency of the batch's first command. */
     private static final int BATCH_COUNT_MAX = 1_024;
-    /** A batch ends with the command that reaches this size. */
+    /** A batch takes no more commands once it has reached this size. */
     private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
     /**
      * The size limit of a replicated batch, which is kept to one Raft entry. The batch's producers can then send again
@@ -53,8 +53,8 @@ final class ShardLoop {
     private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * When commits are slow, a batch that waits for more producers polls the mailbox this many times per commit
-     * duration. Spinning instead would occupy a core.
+     * How often per commit duration a batch polls the mailbox while it waits for more producers. Applies only to slow
+     * commits, where spinning would occupy a core.
      */
     private static final int GROUP_COMMIT_POLLS = 20;
 
@@ -244,7 +244,7 @@ final class ShardLoop {
         if (stoppedReason == null && !isReadOnly() && log.isPersistent()) {
             try {
                 writeLast();
-            } catch (Throwable e) { // as in the main loop: the next startup recovers from the incomplete write
+            } catch (Throwable e) { // as in the main loop, the next startup recovers from the incomplete write
                 stop(e);
             }
         }
@@ -355,9 +355,9 @@ final class ShardLoop {
     }
 
     /**
-     * Runs an iteration while the batch cannot be written because another process used up the disk space that had been
-     * reported as free. No command may build on the unwritten batch, so all commands are rejected until space is
-     * available. Reads still work.
+     * Runs an iteration while a full disk keeps the batch from being written. This happens if another process uses up
+     * space that was reported as free. No command may build on the unwritten batch, so all commands are rejected until
+     * space is available. Reads still work.
      */
     private int workOnFullDisk() {
         nowMs = clock.advance();

@@ -46,8 +46,8 @@ final class ShardMemory {
     }
 
     /**
-     * If long polls use much memory, ends those of disconnected clients, which would otherwise last until their
-     * deadline. Returns the number ended.
+     * Ends the long polls of disconnected clients if long polls use much memory. Returns the number ended. Without
+     * this, they would stay until their deadline.
      */
     int purgeAbandoned(long nowMs) {
         if (nowMs < purgeDueMs || waiting.bytes() < account().budget().reservedBytes(MemoryUse.WAITING) / 2) {

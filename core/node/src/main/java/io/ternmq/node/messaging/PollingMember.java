@@ -6,7 +6,7 @@ import io.ternmq.node.LocalShard;
 /**
  * A consumer without a persistent connection to the shards, as shown in member lists.
  *
- * @param clientId identifies it within its group
+ * @param clientId identifies the consumer within its group
  */
 public record PollingMember(Profile profile, String clientId, String address) {
     void seen(LocalShard shard, String group, long waitMs) {

@@ -5,8 +5,8 @@ import java.util.Locale;
 
 /** The deliberate differences between the protocols. Everything else about a send or a receive is the same for all. */
 public enum Profile {
-    // Arguments: who decides on ordering, tag comparison, start of a new group, maximum count and bytes per lease
-    // request, maximum count and bytes per read by offset, maximum wait in ms.
+    // Arguments: source of the ordering setting; tag comparison; start position of a new group; maximum count and bytes
+    // per lease request; maximum count and bytes per read by offset; maximum wait in ms.
     REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 4_096, 512 << 10, 60_000),
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
     HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
@@ -39,7 +39,7 @@ public enum Profile {
         EXACT
     }
 
-    /** Where a group without offsets starts if a partition's first message is old or has been deleted. */
+    /** The start position of a group without offsets, in a partition whose first message is old or has been deleted. */
     enum Start {
         REQUEST,
         LATEST,
@@ -94,14 +94,14 @@ public enum Profile {
         return this == REMOTING;
     }
 
-    /** Only gRPC clients know the message type that a topic declares. */
+    /** Returns whether sends must match the topic's declared message type. Only gRPC clients know that type. */
     public boolean enforcesMessageType() {
         return this == GRPC;
     }
 
     /**
-     * Returns whether a send may auto-create its topic. It may not for gRPC, whose clients look up the topic's route
-     * before sending, or for the embedded engine, which creates topics explicitly.
+     * Returns whether a send may auto-create its topic. False for gRPC, whose clients look up the topic's route before
+     * sending. Also false for the embedded engine, which creates topics explicitly.
      */
     boolean createsTopics() {
         return this != GRPC && this != EMBEDDED;

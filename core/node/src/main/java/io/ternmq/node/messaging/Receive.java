@@ -30,8 +30,8 @@ public final class Receive {
     private static final int COMPACT_COUNT_MAX = 4_096;
 
     /**
-     * The size limit, in stored bytes, that goes with {@link #COMPACT_COUNT_MAX}. It equals a connection's default
-     * share of the response memory.
+     * The size limit, in stored bytes, of a large receive in the compact format (see {@link #COMPACT_COUNT_MAX}). It
+     * equals the response memory that one connection may use by default.
      */
     private static final int COMPACT_BYTES_MAX = 768 << 10;
 
@@ -120,7 +120,7 @@ public final class Receive {
     /**
      * Selects the canary lane.
      *
-     * @param name empty for the base lane
+     * @param name the lane's name; empty for regular (non-canary) consumers
      * @param memberName unique within the group
      */
     public Receive lane(String name, String memberName) {
@@ -143,7 +143,10 @@ public final class Receive {
         return this;
     }
 
-    /** Renews the leases until they are settled, while the caller is open and its node reaches the shard's leader. */
+    /**
+     * Renews the leases until they are settled. Renewal stops early if the caller closes, or if its node can no longer
+     * reach the shard's leader.
+     */
     public Receive renewWhileOpen() {
         renewsWhileOpen = true;
         return this;

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes one send to a shard. The send moves to another shard only after a rejection, which guarantees that nothing
- * was stored. After an unknown outcome, the shard's handle repeats the send at the same shard with the same message
- * ids. Confined to the caller's event loop.
+ * Routes one send to a shard. The send moves to another shard only after a rejection, which guarantees that nothing was
+ * stored. After an unknown outcome, the send is retried on the same shard with the same message ids. Confined to the
+ * caller's event loop.
  */
 final class RoutedSend implements Callback<Sent> {
     /** How long a shard may take to replicate a new topic from the metadata shard. */
@@ -43,7 +43,10 @@ final class RoutedSend implements Callback<Sent> {
         this.shard = router.metadata();
     }
 
-    /** @param clientsId the first message's id if the client chose it; the client's retry must reach the same shard */
+    /**
+     * @param clientsId the first message's id if the client chose it, or else null. The id is used for routing, so that
+     *     a retry by the client reaches the same shard.
+     */
     void start(@Nullable String clientsId) {
         String broker = send.broker();
         String orderingKey = send.property(PropertyNames.SHARDING_KEY);
@@ -67,8 +70,8 @@ final class RoutedSend implements Callback<Sent> {
     }
 
     /**
-     * Stores the messages in the shard that their key maps to. A missing topic is created first, because the mapping
-     * depends on the topic, and even the first message of a key must reach that key's shard.
+     * Stores the messages in the shard that their key maps to. A missing topic is created first, because the
+     * key-to-shard mapping depends on the topic's settings.
      */
     private void storeByKey(Function<TopicLayout, ShardHandle> choose) {
         isKeyed = true;

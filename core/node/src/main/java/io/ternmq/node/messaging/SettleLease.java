@@ -9,7 +9,7 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** @param member the consumer to list as a member of the lease's group for another minute; may be null */
+/** @param member the consumer whose group membership is renewed for one minute; may be null */
 record SettleLease(
         LeaseId lease, Settlement settlement, @Nullable PollingMember member) implements ShardRequest<ChangedLease> {
     @Override
@@ -23,8 +23,8 @@ record SettleLease(
     }
 
     /**
-     * Only an acknowledgement can be repeated safely. Any other settlement invalidates the lease, so repeating it
-     * would be reported as too late.
+     * Only an acknowledgement can be retried safely. Any other operation invalidates the lease handle, so a retry would
+     * fail as stale.
      */
     @Override
     public boolean isIdempotent() {

@@ -75,7 +75,7 @@ final class ShardChooser {
         return shard;
     }
 
-    /** Returns the shards to try after the first has rejected a message with neither key nor id. */
+    /** Returns the fallback shards to try after {@code first} has rejected a message that has neither key nor id. */
     List<ShardHandle> after(ShardHandle first, String topic) {
         return IntStream.range(1, isSpread(topic) ? router.count() : 1)
                 .mapToObj(i -> router.shard((first.number() + i) % router.count()))

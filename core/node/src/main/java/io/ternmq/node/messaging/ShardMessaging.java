@@ -84,7 +84,7 @@ public final class ShardMessaging {
         return broker.timeMs();
     }
 
-    /** Makes the shard process the loop's requests once the loop has read from all its connections. */
+    /** Makes the shard process this event loop's requests after the loop has read from all its connections. */
     public void scheduleWork(CallerLoop loop) {
         loop.commands(shard).scheduleWork();
     }

@@ -58,7 +58,10 @@ public final class ShardSession {
         services.produce.send(client, request, callback);
     }
 
-    /** Commits or rolls back the half message at the position and offset of its send response. The first decision wins. */
+    /**
+     * Commits or rolls back the half message identified by the position and offset from its send response. The first
+     * decision wins.
+     */
     public void endTransaction(long position, long offset, String group, boolean commit, Callback<Boolean> callback) {
         end(new TransactionEnd(position, offset, group, commit ? Verdict.COMMIT : Verdict.ROLL_BACK), callback);
     }
@@ -72,7 +75,7 @@ public final class ShardSession {
         services.produce.endTransaction(client, end, callback.after(done -> callback.onSuccess(true)));
     }
 
-    /** Recalls a timed message by the handle of its send response. The result is its id. */
+    /** Recalls a timed message by the handle from its send response. The callback gets the message id. */
     public void recall(String topic, String handle, Callback<String> callback) {
         services.recalls.recall(client, topic, handle, callback);
     }
@@ -81,7 +84,7 @@ public final class ShardSession {
      * A message that a consumer read by offset and failed to process.
      *
      * @param topic null for the group's retry topic
-     * @param position the log position from its id
+     * @param position the log position encoded in the message id
      * @param delayLevel negative to dead-letter it, 0 for the group's retry delays
      * @param retryMax negative for the group's limit
      * @param failure a one-line reason, or empty
@@ -194,7 +197,7 @@ public final class ShardSession {
 
     /**
      * Returns whether the partition's first message is recent. If so, a group without an offset starts at that message,
-     * whatever start position its client requests.
+     * regardless of the start position that the client requests.
      */
     public boolean isFirstMessageRecent(String topic, int partition) {
         return offsets().isFirstMessageRecent(topic, partition);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardedReceive {
     /**
-     * The longest duration of one long poll (watch). Polls are short and repeated, because a cancelled one stays in its
-     * shard until it expires.
+     * The longest duration of one long poll (watch). It is short because the shard keeps a cancelled poll until the
+     * poll expires.
      */
     private static final long WATCH_MS_MAX = 5_000;
     /** The pause before asking a shard again if it keeps responding immediately without messages. */
@@ -168,7 +168,8 @@ final class ShardedReceive {
         }
 
         /**
-         * Long-polls this shard for messages. If it is the only shard, leases directly, and the lease request waits.
+         * Long-polls this shard for messages. If there is only one shard, the lease request itself serves as the long
+         * poll.
          */
         private void watch() {
             if (sources.size() == 1) {

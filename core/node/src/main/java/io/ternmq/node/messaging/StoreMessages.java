@@ -37,7 +37,7 @@ record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent>
         });
     }
 
-    /** A replicated shard recognizes a retry by its message ids, except that it always stores redriven messages. */
+    /** A replicated shard deduplicates retries by message id. Redriven messages are never deduplicated. */
     @Override
     public boolean isIdempotent() {
         return send.messages().stream()

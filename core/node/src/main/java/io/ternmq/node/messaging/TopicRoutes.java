@@ -43,7 +43,7 @@ public final class TopicRoutes {
      *
      * @param proxyAddress a node that forwards to the shard's leader; empty if there is none
      * @param followers the addresses of the followers that serve reads, by broker id
-     * @param portOffset the distance of that shard's ports from this shard's
+     * @param portOffset the difference between the port numbers of the route's shard and those of the local shard
      * @param readableQueues at least {@code readQueues}: retired partitions stay readable until they are drained
      * @param permission as configured, whether or not this shard {@linkplain #offersWrites offers writes}
      */
@@ -79,7 +79,7 @@ public final class TopicRoutes {
     }
 
     /**
-     * Returns the topic's route in this shard; null if this shard does not have the topic and will not get it by
+     * Returns the topic's route in this shard. Returns null if the shard neither has the topic nor will get it by
      * replication.
      */
     public @Nullable ShardRoute local(String name) {

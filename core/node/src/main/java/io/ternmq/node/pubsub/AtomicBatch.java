@@ -146,7 +146,8 @@ public final class AtomicBatch {
         if (keys.length == 0) {
             return append(queue, entry, Map.of())::queueOffset;
         }
-        // Also store the keys as a property: when compaction moves a record, it re-indexes only the keys found there.
+        // Also store the keys in a property. When compaction moves a record, it rebuilds the record's key index entries
+        // from that property.
         List<String> words = LongStream.of(keys).mapToObj(LocalReads::word).toList();
         long[] hashes =
                 words.stream().mapToLong(word -> KeyHash.of(queue, word)).toArray();
@@ -209,7 +210,10 @@ public final class AtomicBatch {
         });
     }
 
-    /** Adds the changes of another batch, which are applied only if the group then has no offset in the topic. */
+    /**
+     * Adds the changes of another batch conditionally. They are applied only if the group has no offset in the topic
+     * when this batch is stored.
+     */
     void ifNotStarted(String group, String topicName, AtomicBatch conditional) {
         change(conditional.bytes, decision -> {
             Topic topic = decision.state().topics().get(topicName);
@@ -221,7 +225,7 @@ public final class AtomicBatch {
         });
     }
 
-    /** Sets a check that runs before anything is stored, and rejects by throwing. */
+    /** Sets a check that runs before anything is stored. The check rejects the batch by throwing. */
     void require(Consumer<Decision> check) {
         precondition = check;
     }

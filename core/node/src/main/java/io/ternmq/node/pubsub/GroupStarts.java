@@ -31,7 +31,7 @@ public final class GroupStarts {
     private final int shardCount;
     private final RateLimitedLog warnings;
 
-    /** The keys of the rows that are being turned into offsets. */
+    /** The keys of the stored start positions that are currently being converted to group offsets. */
     private final Set<String> starting = new HashSet<>();
 
     GroupStarts(PubSubContext context, StateStore store) {
@@ -62,8 +62,8 @@ public final class GroupStarts {
                 positions.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
             }
         }
-        // Store the end positions only for a group that has not started. Otherwise, a shard without offsets got the
-        // topic after the group started, and none of its messages may be skipped.
+        // Store the end positions only for a new group. If an existing group has no offsets in a shard, that shard got
+        // the topic after the group started, so the group must not skip any message there.
         batch.ifNotStarted(group, topic, positions);
         batch.startGroup(group, topic, Decision::nextOffset);
     }

@@ -34,8 +34,8 @@ sealed interface HomeChange {
     record RemoveRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 
     /**
-     * Removes the key-value rows of retained messages and tombstones after they were copied to the metadata shard's
-     * pages. A row that has changed since then is kept. Also sets {@link RetainedRef#PAGED_ROW}.
+     * Removes the key-value entries of retained messages and tombstones that have been copied to on-disk pages in the
+     * metadata shard. An entry that has changed since the copy is kept. Also sets {@link RetainedRef#PAGED_ROW}.
      */
     record ForgetRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 

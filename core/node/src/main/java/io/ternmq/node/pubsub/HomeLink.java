@@ -107,7 +107,9 @@ final class HomeLink {
         return shard;
     }
 
-    /** Returns whether the listener knows all rows of the shard, except those of writes in flight. */
+    /**
+     * Returns whether the listener has received all of the shard's MQTT key-value entries, apart from writes in flight.
+     */
     boolean isLoaded() {
         return state == State.UNUSED || state == State.OPEN;
     }
@@ -120,7 +122,7 @@ final class HomeLink {
         return !hasFailed && (state == State.OPENING || state == State.DRAINING);
     }
 
-    /** Returns a position that is past every message acknowledged through this link. */
+    /** Returns a log position that is past every message whose write was acknowledged through this link. */
     long acknowledgedTo() {
         return acknowledgedTo;
     }
@@ -201,7 +203,7 @@ final class HomeLink {
         private final Map<String, String> rows = new HashMap<>();
 
         void onFenced(Long current) {
-            // If the target shard has a higher epoch, a forced recovery has lost the end of the metadata shard's log.
+            // A higher epoch in the target shard means that a forced recovery truncated the metadata shard's log.
             if (current > epoch) {
                 epoch = current;
                 open();

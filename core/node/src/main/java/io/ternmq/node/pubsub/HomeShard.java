@@ -33,9 +33,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link HomeChange}s to a shard that this node leads. A write is admitted only if it belongs to the epoch
- * that was opened during this leadership and has the next sequence number. A write therefore never overtakes an
- * earlier write that was lost. Thread-safe.
+ * Applies {@link HomeChange}s to a shard that this node leads. A write is admitted only if it has the next sequence
+ * number of the current epoch. That epoch must have been opened since this node became leader. A write therefore never
+ * overtakes an earlier write that was lost. Thread-safe.
  */
 final class HomeShard {
     /**
@@ -105,7 +105,9 @@ final class HomeShard {
         }
     }
 
-    /** Returns whether the write is the next one. If not, all later writes of its epoch are fenced too. */
+    /**
+     * Returns whether the write is the next in sequence. If it is not, all later writes of its epoch are rejected too.
+     */
     synchronized boolean admits(WriteHome write) {
         if (write.epoch() != epoch) {
             return false;
@@ -124,8 +126,8 @@ final class HomeShard {
                 || MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt())) {
             return false;
         }
-        // If this node already knows the recreated topic but has no record of the deletion, the deletion will never be
-        // replicated, so do not wait for it.
+        // The deletion will never be replicated if this node knows the recreated topic but has no record of the
+        // deletion. Do not wait in that case.
         Catalog source = shard.node().router().metadata().catalog();
         String name = append.publication().topic();
         Topic known = source.topic(name);
@@ -135,7 +137,7 @@ final class HomeShard {
                         catalog, source.deletedTopics().positionOf(name));
     }
 
-    /** Creates a topic in this shard, as its first message would. */
+    /** Auto-creates a topic in this shard, as if a first message were published to it. */
     void createTopic(Client client, String name, Callback<Topic> callback) {
         try {
             producing.findOrCreateTopic(

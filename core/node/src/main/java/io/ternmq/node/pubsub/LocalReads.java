@@ -33,7 +33,7 @@ public final class LocalReads {
     private final MessageRecord record = new MessageRecord();
     private @Nullable ReadScratch scratch;
 
-    /** @param scratch null to allocate one when it is needed */
+    /** @param scratch the read buffers; null to allocate them on first use */
     LocalReads(PubSubContext context, @Nullable ReadScratch scratch) {
         this.scratch = scratch;
         this.context = context;
@@ -73,8 +73,8 @@ public final class LocalReads {
     }
 
     /**
-     * Decodes the record at an offset of the topic's first queue. Returns null if it no longer exists or is corrupt,
-     * which the log reports.
+     * Decodes the record at an offset of the topic's first queue. Returns null if the record no longer exists or is
+     * corrupt. The commit log reports any corruption.
      *
      * @throws RejectedException if it cannot be read
      */
@@ -96,8 +96,8 @@ public final class LocalReads {
     }
 
     /**
-     * Returns the body that was first stored at a log position, or null if there is no record of the topic or it is
-     * corrupt, which the log reports.
+     * Returns the body that was first stored at a log position. Returns null if the topic has no such record or the
+     * record is corrupt. The commit log reports any corruption.
      *
      * @throws RejectedException if it cannot be read
      */
@@ -147,7 +147,7 @@ public final class LocalReads {
      * Returns the positions at which a queue's entries with the key were first stored, in any order and possibly
      * repeated. The result includes the newest {@code countMax} entries, and in rare cases a record with another key.
      *
-     * @param fromMs no entry that was stored before this time is needed
+     * @param fromMs entries stored before this time may be left out
      * @param fromPosition the lowest position to return
      * @throws RejectedException if the key index or an entry cannot be read
      */
@@ -157,8 +157,7 @@ public final class LocalReads {
         if (known == null) {
             return positions;
         }
-        // The key index treats an entry that compaction has moved as new, so old entries may be found before the
-        // newest.
+        // Compaction re-indexes the entries that it moves, so the key index may return old entries before newer ones.
         boolean hasMoved = hasMoved(known);
         int candidatesMax = hasMoved ? MOVED_CANDIDATES_MAX : countMax;
         LongArrayList candidates = new LongArrayList();

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Tails the topics that have subscribers. These are the topics named by the first level of an MQTT topic filter and
- * the common topics of the {@link TopicMapping}, or all application topics if any filter starts with a wildcard.
- * For persistent sessions, reading resumes after a
- * restart at the committed offsets of the group {@link #GROUP}. Event loop only.
+ * Tails the topics that have subscribers. An MQTT topic filter selects the topic named by its first level, plus the
+ * common topics of the {@link TopicMapping}. A filter that starts with a wildcard selects all application topics. For
+ * persistent sessions, reading resumes after a restart at the committed offsets of the group {@link #GROUP}. Event loop
+ * only.
  */
 public final class LogTailers<M extends TailedMessage> {
     /** The consumer group that reads on behalf of all MQTT clients. */
@@ -35,7 +35,8 @@ public final class LogTailers<M extends TailedMessage> {
     private static final int OFFSETS_PER_BATCH = 2_048;
 
     /**
-     * A first topic level that matches no broker topic. A filter that starts with it selects only the common topics.
+     * A first topic level that matches no broker topic. A filter that starts with it selects only the topics shared by
+     * several first levels.
      */
     private static final String NO_TOPIC = "$";
 
@@ -57,7 +58,7 @@ public final class LogTailers<M extends TailedMessage> {
     /** The ids, by name, of the application topics that {@link #announce} has already handled. */
     private final Map<String, Integer> announced = new HashMap<>();
 
-    /** The first topic levels that are tailed for parked sessions, until the next restart. */
+    /** The first topic levels that stay tailed until the next restart, for offline sessions that were moved to disk. */
     private final Set<String> kept = new HashSet<>();
 
     private Predicate<String> isAwaited = topic -> false;
@@ -168,8 +169,8 @@ public final class LogTailers<M extends TailedMessage> {
     }
 
     /**
-     * Keeps tailing the existing topics of a parked session's filter, at a cost that does not grow with the number of
-     * filters. For topics that are created later, see {@link #awaitTopics}.
+     * Keeps tailing the existing topics that match a filter of a parked session (an offline session moved to disk). The
+     * cost does not grow with the number of filters. For topics that are created later, see {@link #awaitTopics}.
      *
      * @param isRestored whether to resume at the stored offsets
      */
@@ -189,13 +190,13 @@ public final class LogTailers<M extends TailedMessage> {
         }
     }
 
-    /** @param test selects the new topics that parked sessions may have subscribed to; called on any thread */
+    /** @param test selects the new topics that offline sessions on disk may have subscribed to; called on any thread */
     public void awaitTopics(Predicate<String> test) {
         isAwaited = test;
         filters.alsoInPeerShards(test);
     }
 
-    /** Starts tailing a new topic if a parked session may have subscribed to it. */
+    /** Starts tailing a new topic if an offline session on disk may have subscribed to it. */
     private void announce(Topic topic) {
         int id = TopicDirectory.id(topic);
         if (MqttRecords.isForApplications(topic.name())
@@ -275,7 +276,10 @@ public final class LogTailers<M extends TailedMessage> {
         });
     }
 
-    /** Persists offsets that advanced without a message for a persistent session. Call once per second. */
+    /**
+     * Persists the read offsets that advanced without any message being routed to a persistent session. Call once per
+     * second.
+     */
     public void checkpoint() {
         boolean hasMoved = !dirtyQueues.isEmpty() || peerShards.stream().anyMatch(PeerShardTailer::hasAdvanced);
         if (isStoring || persistentFilters.isEmpty() || !hasMoved) {
@@ -350,7 +354,7 @@ public final class LogTailers<M extends TailedMessage> {
         try {
             range = context.consuming().offsets().range(context.client(), topic.name(), queueId);
         } catch (RejectedException deletedMeanwhile) {
-            return; // The catalog is about to report the deletion.
+            return; // The topic was deleted, and the catalog is about to report that.
         }
         if (start == Start.END || range.begin() == range.end()) {
             topic.offset(queueId, range.end());

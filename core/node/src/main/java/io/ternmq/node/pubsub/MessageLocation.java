@@ -1,8 +1,8 @@
 package io.ternmq.node.pubsub;
 
 /**
- * A message's location in the cluster as one long: the shard in the highest byte and the log position below it. For
- * the metadata shard or a standalone server, it equals the position.
+ * A message's location in the cluster as one long. The highest byte is the shard number, and the other bytes are the
+ * log position. In the metadata shard and on a standalone server, the location equals the log position.
  */
 public final class MessageLocation {
     private static final int SHARD_SHIFT = 56;

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 public final class MessageLocator {
     private final PubSubContext context;
 
-    /** Receives the record at the i-th location, which is valid only during the call. */
+    /** Receives the record at the i-th location. The record is valid only during the call. */
     @FunctionalInterface
     public interface RecordVisitor {
         void found(int i, MessageRecord record);
@@ -28,8 +28,8 @@ public final class MessageLocator {
      *
      * @param locations locations encoded by {@link MessageLocation}; must not be modified afterwards
      * @param visitor receives each record, on a reader thread
-     * @param callback completes after all lookups; rejected while this node's replica of another shard lags behind a
-     *     location
+     * @param callback completes after all lookups; rejected if the local replica of another shard has not yet reached
+     *     one of the locations
      */
     public void read(long[] locations, RecordVisitor visitor, Callback<Boolean> callback) {
         FoundRecord found = visitor::found;

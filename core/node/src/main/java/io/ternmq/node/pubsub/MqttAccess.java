@@ -64,7 +64,7 @@ public final class MqttAccess {
         return principal;
     }
 
-    /** Returns the current principal of a session's stored owner. */
+    /** Returns the current principal for the owner identity that was stored with a session. */
     public Principal restore(String identity) {
         return authorizer.restore(identity);
     }
@@ -74,7 +74,7 @@ public final class MqttAccess {
     }
 
     /**
-     * @param name the message's MQTT topic name, or a filter, all of whose names must be permitted
+     * @param name the message's MQTT topic name, or a topic filter; for a filter, every matching name must be permitted
      * @param group the group of a shared subscription; null for other subscriptions
      */
     public boolean mayDeliver(Principal login, String clientId, String topic, String name, @Nullable String group) {

@@ -29,21 +29,24 @@ public final class MqttRecords {
         return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
     }
 
-    /** Returns the original topic, which differs from the record's for a message in a retry topic. */
+    /**
+     * Returns the topic that the message was first sent to. For a message in a retry topic, this differs from the
+     * record's topic.
+     */
     public static String originalTopic(MessageRecord record) {
         String topic = record.topic();
         String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
         return original == null ? topic : original;
     }
 
-    /** Returns the MQTT topic name of a record that is stored in the topic of its first level. */
+    /** Returns a record's MQTT topic name, given that the broker topic corresponds to the first level of that name. */
     static String name(String topic, @Nullable String claimed, @Nullable String tag) {
         return claimed != null && isNameOf(claimed, topic) ? claimed : TopicName.of(topic, tag);
     }
 
     /**
      * Returns whether the MQTT topic name is valid and belongs to the broker topic. Any client can set the name
-     * property, and it must not make a message appear in a topic that the client may not send to.
+     * property. Without this check, a client could make a message appear in a topic that it may not send to.
      */
     private static boolean isNameOf(String name, String topic) {
         return TopicName.validate(name) == null

@@ -108,7 +108,7 @@ public final class PagedMap {
         return null;
     }
 
-    /** Returns the first key of the page after the one that the key belongs to, or null. */
+    /** Returns the first key of the next page after the page for this key, or null if there is no next page. */
     public @Nullable String nextPage(String key) {
         return directory.higherKey(key);
     }
@@ -158,7 +158,7 @@ public final class PagedMap {
         return name + "/" + id;
     }
 
-    /** Begins a set of changes. The previous one must have completed, or never been stored. */
+    /** Begins a set of changes. The previous set must have completed, unless it was never submitted. */
     public Rewrite rewrite() {
         return new Rewrite();
     }

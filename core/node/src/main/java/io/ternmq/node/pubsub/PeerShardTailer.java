@@ -26,10 +26,10 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private static final String CHECKPOINT_PREFIX = "followed/";
     private static final long POLL_MS = 10;
 
-    /** The poll interval for a shard without a local replica, which is polled less often. */
+    /** The poll interval for a shard that has no local replica. */
     private static final long REMOTE_POLL_MS = 50;
 
-    /** Each poll scans all tailed queues, so the poll interval grows by 1 ms for this many queues. */
+    /** The poll interval grows by 1 ms per this many tailed queues, because each poll scans all of them. */
     private static final int QUEUES_PER_MS = 1_000;
 
     private static final long RETRY_MS = 500;
@@ -59,7 +59,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
 
     private boolean isChunkCheckpointed;
 
-    /** Identifies the latest scheduled poll; earlier ones do nothing. */
+    /** The number of the most recently scheduled poll. A poll with an older number does nothing when it runs. */
     private long pollNumber;
 
     private boolean mayWake;
@@ -250,8 +250,8 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
             }
         } else {
             isRouting = true;
-            // Route only after the writes of retained messages are acknowledged. A client that subscribed after the
-            // routing but before the acknowledgement would get neither the live message nor the retained one.
+            // Route the messages only after pending writes of retained messages are acknowledged. If routing came
+            // first, a client that subscribed in between would get neither the live message nor the retained one.
             link.afterRetained(() -> listener.onMessages(this, messages, () -> onRouted(end)));
         }
     }

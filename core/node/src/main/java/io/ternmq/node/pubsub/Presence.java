@@ -45,7 +45,7 @@ public final class Presence {
             this.disconnect = disconnect;
         }
 
-        /** Call more often than the membership times out. */
+        /** Keeps the client listed as a producer. Call again before the membership times out. */
         public void renew(String clientId, int protocolVersion, Principal user) {
             membership.joinProducers(new Member(clientId, PRODUCERS, protocolVersion, this, user), PRODUCERS);
         }

@@ -52,8 +52,8 @@ public final class PubSub implements AutoCloseable {
     }
 
     /**
-     * Registers the requests and the service through which the node that holds the MQTT sessions uses the shards that
-     * this node leads.
+     * Registers the requests and the service that let the node with the MQTT sessions access the shards led by this
+     * node.
      */
     public static void register(Node node) {
         node.register(OpenHome.class, ReadHomeRows.class, WriteHome.class, StartGroup.class, ReadLog.class);
@@ -149,7 +149,7 @@ public final class PubSub implements AutoCloseable {
         context.later(delayMs, step);
     }
 
-    /** Runs slow work on another thread, and the step that it returns on the event loop. */
+    /** Runs slow work on another thread. The work returns a follow-up task, which then runs on the event loop. */
     public void offload(Supplier<Runnable> work) {
         context.broker().readers().offload(() -> context.callerLoop().execute(work.get()));
     }

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Publications that differ only in their payloads, and are stored by one command of the metadata shard: all or none.
- * Event loop only.
+ * Publications that differ only in their payloads. They are stored atomically in the metadata shard. Event loop only.
  */
 public final class PublicationBatch {
     private static final int BYTES_MAX = 64 * 1024;
@@ -52,7 +51,9 @@ public final class PublicationBatch {
         return payloads.add(payload);
     }
 
-    /** Stores the messages, at least one, after all previous publications with their name. Call once. */
+    /**
+     * Stores the messages after all earlier publications to the same MQTT topic name. Call once, on a non-empty batch.
+     */
     public void submit(Callback<Boolean> callback) {
         home.appendAll(client, common, payloads, callback.after(stored -> callback.onSuccess(true)));
     }

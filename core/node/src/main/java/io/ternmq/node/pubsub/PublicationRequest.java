@@ -16,8 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A publication, or several that differ only in their payloads, as a send to one shard. All messages of one name go to
- * the same queue, which keeps their order.
+ * A send request to one shard, for one publication or for several that differ only in their payloads. All messages with
+ * the same MQTT topic name go to the same queue, which keeps them in order.
  */
 final class PublicationRequest implements AtomicProduceRequest {
     /**

@@ -122,7 +122,7 @@ public final class Publisher {
         return levels.size() < SPARKPLUG_NODE_LEVELS ? name : levels.get(1) + TopicName.SEPARATOR + levels.get(3);
     }
 
-    /** Creates a topic as its first publication would, and rejects if a publication to it would be rejected. */
+    /** Auto-creates the topic if needed. Fails if a publication to the topic would be rejected. */
     public void requireWritable(String topic, Callback<Topic> callback) {
         metadata.createTopic(context.client(), topic, callback);
     }
@@ -134,8 +134,8 @@ public final class Publisher {
     /**
      * Stores a publication after all previous publications with the same MQTT topic name.
      *
-     * @param publisherId the client id; if one of its publications has an unknown outcome, its pending publications
-     *     other than wills fail so that they cannot overtake that one
+     * @param publisherId the client id; after a publication with an unknown outcome, the client's pending publications
+     *     (except wills) fail, so that they cannot overtake it
      * @param isNew evaluated once the receipts of the home shard are known; if it returns false, nothing is stored
      */
     public void publish(
@@ -224,8 +224,8 @@ public final class Publisher {
     }
 
     /**
-     * Removes the rows of retained messages whose references have moved to the on-disk pages, and marks the shard as
-     * paged. A row that no longer has the expected value is kept.
+     * Removes the key-value entries of retained messages that are now indexed in on-disk pages, and records that the
+     * shard uses such pages. An entry that no longer has the expected value is kept.
      */
     public void forgetRetained(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
         write(shard, new HomeChange.ForgetRetained(expected), callback);

@@ -125,8 +125,8 @@ final class QueueReads<M extends TailedMessage> {
     }
 
     /**
-     * Returns the offset to persist for the queue, or null if there is none or it is being persisted with routed
-     * messages.
+     * Returns the offset to persist for the queue. Returns null if there is none, or if the offset is already being
+     * persisted together with routed messages.
      */
     @Nullable
     CommittedOffset offsetToPersist(int queueNo) {
@@ -205,8 +205,8 @@ final class QueueReads<M extends TailedMessage> {
         long end = first >= bound || !unresolved.isEmpty() ? 0 : Math.min(bound, first + ROUND_BYTES);
         runs.removeIf(run -> run.firstPosition >= end && keep(run));
         if (end == 0 && first != Long.MAX_VALUE && !isPollScheduled) {
-            // Poll again shortly: the watch has not reported the commit of these messages yet, and the drain above may
-            // have consumed the watch's signal.
+            // Poll again shortly. The queue watch has not yet reported these messages as committed, and its wake-up
+            // signal may already have been consumed above.
             isPollScheduled = true;
             context.later(BUSY_RETRY_MS, () -> {
                 isPollScheduled = false;
@@ -258,8 +258,8 @@ final class QueueReads<M extends TailedMessage> {
     }
 
     /**
-     * Returns the callback that loads a queue's stored offset. If there is none, the queue was empty or did not exist
-     * when the subscription was created.
+     * Returns the callback that loads a queue's stored offset. A missing offset counts as 0, because the queue was
+     * empty or did not exist when the subscription was created.
      */
     private Callback<Long> offsetLoad(TailedTopic topic, int queueNo) {
         return Callback.of(
@@ -387,8 +387,8 @@ final class QueueReads<M extends TailedMessage> {
             MessageRecord record = new MessageRecord();
             return (buffer, at, length, offset) -> {
                 long position = record.wrap(buffer, at, length).position();
-                // After a message that compaction has moved, the next message may have a lower log position. Stop
-                // there; the next round continues with that message.
+                // If compaction has moved a message, the next message in the queue may have a lower log position. Stop
+                // before that next message; the next round reads it.
                 run.isComplete = position >= chunk.end(end)
                         || (!run.positions.isEmpty() && position < run.positions.getLong(run.positions.size() - 1));
                 if (!run.isComplete) {

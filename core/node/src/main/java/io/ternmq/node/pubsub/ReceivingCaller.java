@@ -8,7 +8,7 @@ import io.ternmq.protocol.message.HostAddress;
 
 /**
  * The server's own caller for one member of a shared subscription. The messages that it receives are charged to the
- * memory budget until they are handed over.
+ * memory budget until they are passed to that member.
  */
 public final class ReceivingCaller implements Caller, AutoCloseable {
     private final Caller server;

@@ -18,9 +18,9 @@ public record RetainedRef(long location, int topicId) {
     private static final int DELETED_ID = -3;
 
     /**
-     * The key of the row that marks a shard as paged: its references to retained messages may have moved to on-disk
-     * pages in the metadata shard. When such a shard removes a retained message, it writes a tombstone row, which hides
-     * the entry in the pages until that entry is removed too.
+     * The key of a marker entry. The marker says that a shard's references to retained messages may have moved to
+     * on-disk pages in the metadata shard. Such a shard writes a tombstone when it removes a retained message. The
+     * tombstone hides the on-disk reference until that reference is removed too.
      */
     public static final String PAGED_ROW = "retained-paged";
 

@@ -79,7 +79,7 @@ public final class StateStore {
     }
 
     /**
-     * Runs blocking work on a reader thread, waiting while all are busy.
+     * Runs blocking work on a reader thread. If all reader threads are busy, the work waits for one.
      *
      * @param work may reject by throwing
      */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts filters per broker topic. Modified on the MQTT event loop and readable from any thread. */
 final class SubscriptionCounts implements TopicSelection {
     /**
-     * With more topics than this, no names are sent to the remote node, which then returns the messages of all topics.
+     * The maximum number of topic names in a remote read request. With more topics, the request asks for all topics.
      */
     private static final int NAMES_MAX = 1_000;
 
@@ -28,7 +28,7 @@ final class SubscriptionCounts implements TopicSelection {
 
     private volatile @Nullable Predicate<String> inPeerShards;
 
-    /** The topics that may hold messages of any MQTT first level, and that every filter therefore selects. */
+    /** The broker topics that may hold messages of any first MQTT topic level. Every filter selects these topics. */
     private final Set<String> commonTopics;
 
     SubscriptionCounts(Set<String> commonTopics) {

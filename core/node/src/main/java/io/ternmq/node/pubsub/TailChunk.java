@@ -30,10 +30,10 @@ final class TailChunk<M extends TailedMessage> {
     private final Charge charge;
     private final Comparator<M> logOrder = Comparator.comparingLong(this::position);
 
-    /** The current positions of moved messages, by location. */
+    /** For each message that compaction has moved, maps its original location to its current log position. */
     private final Map<Long, Long> movedTo = new HashMap<>();
 
-    /** A list until the first message does not fit; after that, a priority queue. */
+    /** The messages. Starts as a list, and becomes a priority queue once a message does not fit into the chunk. */
     private Collection<M> held = new ArrayList<>();
 
     private @Nullable Queue<M> lastFirst;

@@ -38,7 +38,10 @@ final class TailedTopic {
         return topic.queueNo(queueId);
     }
 
-    /** Returns the partition with this queue number, by binary search: queue numbers increase with the partition. */
+    /**
+     * Returns the partition that has this shard-wide queue number. Binary search works because a topic's queue numbers
+     * are ascending.
+     */
     int queueId(int queueNo) {
         int low = 0;
         int high = offsets.length - 1;

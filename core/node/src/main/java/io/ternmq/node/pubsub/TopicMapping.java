@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which broker topic stores an MQTT topic. That is the topic of its first level, unless a rule names another,
- * or the first level cannot get a topic and shares {@link Names#DEVICES_TOPIC}. A topic that stores other first levels
- * than its own is called a common topic; its records carry their MQTT topic name in a property.
+ * Decides which broker topic stores an MQTT topic. By default, the first level of the MQTT topic name is the broker
+ * topic. A mapping rule may select another topic. First levels that cannot get a topic of their own share
+ * {@link Names#DEVICES_TOPIC}. A topic that stores messages of other first levels is called a common topic. Its records
+ * carry their MQTT topic name in a property.
  *
  * <p>The mapping does not affect permissions, which always refer to the first level or the MQTT topic name.
  *
@@ -82,12 +83,15 @@ public final class TopicMapping {
         }
     }
 
-    /** Returns the topics that may hold messages of any first level. Must not be modified. */
+    /** Returns the topics that may hold messages of any first MQTT topic level. Do not modify the set. */
     public Set<String> commonTopics() {
         return commonTopics;
     }
 
-    /** Returns whether a message can be in a common topic although its first level has a topic. */
+    /**
+     * Returns whether any current or former mapping rule applies. If so, a message may be stored outside the topic
+     * named by its first level.
+     */
     public boolean hasRules() {
         return !endsMs.isEmpty();
     }
@@ -144,8 +148,8 @@ public final class TopicMapping {
     }
 
     /**
-     * Returns the topic that a shared subscription consumes. If a new rule has split the filter over several topics,
-     * returns the topic of its first level.
+     * Returns the topic that a shared subscription consumes. If a new mapping rule has spread the filter's messages
+     * over several topics, returns the topic named by the filter's first level.
      */
     public String sharedTopic(TopicFilter filter) {
         String only = onlyTopic(filter);

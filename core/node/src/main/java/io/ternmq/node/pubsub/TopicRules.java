@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of {@link TopicMapping}.
  *
- * @param rules the first rule that applies decides
- * @param topicsMax once this many topics exist, MQTT creates none for new first levels
+ * @param rules the mapping rules; the first match wins
+ * @param topicsMax once this many topics exist, no more topics are auto-created for new first levels of MQTT topic
+ *     names
  */
 public record TopicRules(List<MappingRule> rules, int topicsMax) {
     public static final TopicRules DEFAULT = new TopicRules(List.of(), 5_000);

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the first {@linkplain PagedMap page} until all nodes can read it. An earlier version that became the leader
- * would not find the sessions and retained messages in pages. Event loop only.
+ * Delays writing MQTT state to {@linkplain PagedMap on-disk pages} until all nodes can read that format. A leader that
+ * runs an older version would not find the sessions and retained messages stored there. Event loop only.
  */
 final class UpgradeGate implements Callback<String> {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeGate.class);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private static final long RECONNECT_MS = 200;
     private static final long PROBE_OUTDATED_MS = 5_000;
-    /** How long the link stays open after it is closed, so that a former leader can finish its calls. */
+    /** How long the stream stays open after {@link #close}, so that a former leader can finish its calls. */
     private static final long LINGER_MS = 2_000;
 
     private final String brokerName;
@@ -47,7 +47,7 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
      *
      * @param replicaPosition supplies the committed log position of this node's view of the shard
      * @param timers the loop that connects and pings
-     * @param electionTimeoutMs the link tolerates a silent leader at least as long as Raft does
+     * @param electionTimeoutMs Raft's election timeout; the link waits at least this long for an unresponsive leader
      */
     public static RemoteLeader connect(
             String brokerName,

@@ -11,7 +11,7 @@ import io.ternmq.protocol.request.ErrorCode;
 sealed interface RpcFrame {
     long PING_MS = 1_000;
 
-    /** A stream ends if no frame arrives for this many ping intervals, or for the election timeout if that is longer. */
+    /** A stream is closed after this many ping intervals without a frame, but never before the election timeout. */
     int SILENT_PINGS_MIN = 3;
 
     /** The limit of a request or result; the rest of a frame is for the envelope. */

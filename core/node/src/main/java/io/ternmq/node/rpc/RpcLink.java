@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class RpcLink implements FrameStream.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RpcLink.class);
 
-    /** The limit on the requests that await a response. One request may exceed it if it is the only one. */
+    /** The maximum total size of the requests that await a response. A request may exceed it if no other is pending. */
     private static final long PENDING_BYTES_MAX = 16L * 1024 * 1024;
 
     private static final int CALL_OVERHEAD_BYTES = 512;
@@ -55,8 +55,8 @@ final class RpcLink implements FrameStream.Listener {
     private volatile @Nullable FrameStream stream;
     private volatile boolean hasResponded;
     /**
-     * The leader's log position at its latest ping. {@code requiredPosition} is the position at the ping before that;
-     * the local replica counts as up to date once it has reached {@code requiredPosition}.
+     * The leader's log position in its latest ping. It becomes {@code requiredPosition} at the next ping. The local
+     * replica counts as up to date once it has reached {@code requiredPosition}.
      */
     private volatile long lastPosition;
 
@@ -213,7 +213,7 @@ final class RpcLink implements FrameStream.Listener {
         }
         FrameStream opened = stream;
         if (opened != null) {
-            timers.execute(opened::close); // not on the transport's thread, which may hold its locks
+            timers.execute(opened::close); // not inline: the transport thread may be holding its own locks
         }
         String detail = "the connection to the leader of " + brokerName + " ended during the request";
         pending.keySet().stream().sorted().forEach(id -> complete(id, call -> call.callback.onUnknown(detail)));

@@ -19,8 +19,8 @@ public final class RpcServer {
     private final AtomicInteger streamCount = new AtomicInteger();
 
     /**
-     * @param loops each stream is served by one of them
-     * @param electionTimeoutMs a stream tolerates a silent node at least as long as Raft does
+     * @param loops the event loops; each stream is served by one of them
+     * @param electionTimeoutMs Raft's election timeout; a stream waits at least this long for an unresponsive node
      */
     public RpcServer(Node node, List<CallerLoop> loops, long electionTimeoutMs) {
         this.silentPingsMax = RpcFrame.silentPingsMax(electionTimeoutMs);

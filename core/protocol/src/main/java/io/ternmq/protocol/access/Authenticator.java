@@ -49,7 +49,7 @@ public interface Authenticator {
     Principal currentPrincipal(String name);
 
     /**
-     * Returns the same login with its current rights.
+     * Returns an up-to-date principal for an earlier login, with the user's current rights.
      *
      * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
      *     token was deleted or has expired, or if the login was anonymous and the server now requires one

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * permissions on the group. Effectively immutable and thread-safe.
  */
 public final class Principal {
-    /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
+    /**
+     * The principal of the embedding application and of the server's internal clients. It has all permissions and is
+     * never revoked.
+     */
     public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
 
     /**
@@ -139,7 +142,7 @@ public final class Principal {
 
     public boolean maySend(String topic) {
         return mayUseAll
-                || (isAuthenticated() && topic.equals(Names.TRACE_TOPIC)) // clients send traces there automatically
+                || (isAuthenticated() && topic.equals(Names.TRACE_TOPIC)) // clients send traces automatically
                 || mayUse(Right.SEND, topic);
     }
 
@@ -217,7 +220,8 @@ public final class Principal {
     /**
      * Returns whether an MQTT client may receive a message of the broker topic.
      *
-     * @param mqttName the message's MQTT topic name, or a filter, all of whose names must be permitted
+     * @param mqttName the message's MQTT topic name, or a topic filter; for a filter, every matching name must be
+     *     permitted
      */
     public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
         return mayReceiveWithoutGroup(topic) || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
@@ -228,7 +232,7 @@ public final class Principal {
         return mqttRights.covers(right, mqttName, clientId);
     }
 
-    /** Returns whether a grant on an MQTT topic filter permits receiving some of what the given filter matches. */
+    /** Returns whether an MQTT grant permits receiving from at least one topic name that matches the filter. */
     public boolean mayReceiveSome(String filter, String clientId) {
         return mqttRights.overlaps(Right.RECEIVE, filter, clientId);
     }

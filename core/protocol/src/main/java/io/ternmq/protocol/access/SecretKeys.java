@@ -20,7 +20,10 @@ public interface SecretKeys {
      */
     default void requireOnAllNodes() {}
 
-    /** Describes which other nodes were last seen without the key, and what to copy; null if none. Does not block. */
+    /**
+     * Returns a warning that names the other nodes last seen without the key and says what to copy to them. Returns
+     * null if there are no such nodes. Does not block.
+     */
     default @Nullable String problemOfOtherNodes() {
         return null;
     }

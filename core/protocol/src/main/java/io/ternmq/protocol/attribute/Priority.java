@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Priority {
     /**
-     * The group attribute for the percentage of requests served highest priority first; the rest are served
-     * round-robin.
+     * The group attribute that sets the percentage of receive requests that get the highest priority first. The other
+     * requests read the queues round-robin.
      */
     public static final String FACTOR = "priority.factor";
 

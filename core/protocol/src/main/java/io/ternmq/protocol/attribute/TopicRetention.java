@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeMs how long messages are kept; {@link #DEFAULT} or {@link #UNLIMITED}, or 1,000 or more
  * @param untilConsumed whether a message is deleted once every group of the topic has consumed it
- * @param bytes the size of each partition beyond which its oldest messages are deleted, or {@link #UNLIMITED}
+ * @param bytes the maximum size of each partition, or {@link #UNLIMITED}
  */
 public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     /** The attribute for a time such as {@code 7d}, {@value #FOREVER} or {@value #CONSUMED}. */
@@ -63,8 +63,8 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     }
 
     /**
-     * Returns the attributes that an import gives an existing topic. If the import has no retention setting, as in
-     * exports of older versions, the topic keeps its own, because the server's default might delete its messages.
+     * Returns the attributes that an import gives an existing topic. Exports of older versions have no retention
+     * setting. The topic then keeps its current retention, because the server's default might delete its messages.
      */
     public static Map<String, String> keptOnImport(Map<String, String> existing, Map<String, String> imported) {
         if (imported.containsKey(TIME) || imported.containsKey(SIZE)) {

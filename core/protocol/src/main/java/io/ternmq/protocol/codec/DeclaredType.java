@@ -37,7 +37,9 @@ record DeclaredType(Class<?> raw, List<DeclaredType> arguments) implements Type 
         return index < arguments.size() ? arguments.get(index) : ANY;
     }
 
-    /** Resolves a type used in this type's declaration, by substituting this type's arguments for its variables. */
+    /**
+     * Resolves a type that appears in this type's declaration. Type variables are replaced with this type's arguments.
+     */
     DeclaredType member(Type type) {
         Map<Type, DeclaredType> variables = new HashMap<>();
         for (int i = 0; i < arguments.size(); i++) {

@@ -1,6 +1,8 @@
 package io.ternmq.protocol.limit;
 
-/** The bytes that one owner, such as a connection, has charged for one use. Not thread-safe. */
+/**
+ * The bytes that one owner, such as a connection, has charged to one category of the memory budget. Not thread-safe.
+ */
 public final class Charge {
     private final MemoryAccount account;
     private final MemoryUse use;

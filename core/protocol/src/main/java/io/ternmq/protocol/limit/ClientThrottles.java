@@ -27,7 +27,7 @@ public final class ClientThrottles {
         setSendRate(sendRate, nowMs);
     }
 
-    /** Changes the send rate limit. A different rate starts with a full burst. */
+    /** Changes the send rate limit. If the rate differs, the token bucket starts full. */
     public void setSendRate(Rate sendRate, long nowMs) {
         if (!sending.rate().equals(sendRate)) {
             sending = sendRate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(sendRate, nowMs);

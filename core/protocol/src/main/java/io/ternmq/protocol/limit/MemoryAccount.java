@@ -43,7 +43,10 @@ public final class MemoryAccount implements AutoCloseable {
         return new Charge(this, use);
     }
 
-    /** Returns whether a connection of that size should be charged as {@link MemoryUse#BORROWED}. */
+    /**
+     * Returns whether a new connection of that size should be charged as {@link MemoryUse#BORROWED}. True if the memory
+     * reserved for connections is exhausted and enough can be borrowed.
+     */
     public boolean lendsToConnection(long bytes) {
         return budget.usedBytes(MemoryUse.CONNECTIONS) + bytes > budget.reservedBytes(MemoryUse.CONNECTIONS)
                 && hasCapacity(MemoryUse.BORROWED, bytes);
@@ -55,7 +58,8 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     /**
-     * Returns whether that many more bytes fit including the headroom, which is reserved for serving existing clients.
+     * Returns whether that many more bytes fit if the headroom is used too. The headroom is the part of the budget that
+     * is reserved for serving existing clients.
      */
     public boolean hasHeadroom(MemoryUse use, long bytes) {
         return bytes <= 0 || budget.fits(use, bytes, true);
@@ -73,7 +77,7 @@ public final class MemoryAccount implements AutoCloseable {
 
     /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
     public boolean tryCharge(MemoryUse use, long bytes) {
-        charge(use, bytes); // before the check, so that two threads cannot both take the last bytes
+        charge(use, bytes); // charge before checking, so that two threads cannot both take the last bytes
         if (bytes <= 0 || budget.fits(use, 0, false)) {
             return true;
         }
@@ -95,8 +99,8 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     /**
-     * Logs a rejection, at most every ten seconds per use. Returns the client's error message, which names the
-     * setting.
+     * Logs a rejection, at most every ten seconds per memory category. Returns the error message for the client, which
+     * names the budget setting.
      */
     public String reportRejection(MemoryUse use) {
         long usedBytes =

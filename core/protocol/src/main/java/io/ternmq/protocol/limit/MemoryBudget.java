@@ -109,7 +109,7 @@ public final class MemoryBudget {
         return sizeBytes;
     }
 
-    /** Returns the bytes charged for the use by all open accounts. */
+    /** Returns the bytes charged to this memory category by all open accounts. */
     public long usedBytes(MemoryUse use) {
         long bytes = 0;
         for (MemoryAccount account : accounts) {
@@ -118,7 +118,7 @@ public final class MemoryBudget {
         return bytes;
     }
 
-    /** Returns the bytes reserved exclusively for the use. */
+    /** Returns the bytes reserved exclusively for this memory category. */
     public long reservedBytes(MemoryUse use) {
         return sizeBytes / PERCENT * use.reservedPercent();
     }
@@ -127,12 +127,15 @@ public final class MemoryBudget {
         return usedBytes(use) + bytes <= guaranteedBytes(use) || bytes <= balance(use, withHeadroom);
     }
 
-    /** Returns how many of its reserved bytes this memory use is guaranteed now, whatever the other uses hold. */
+    /**
+     * Returns the bytes currently guaranteed to this memory category: its whole reserve, or half of it while
+     * connections are borrowing memory.
+     */
     public long guaranteedBytes(MemoryUse use) {
         return usedBytes(MemoryUse.BORROWED) > 0 ? reservedBytes(use) / 2 : reservedBytes(use);
     }
 
-    /** Returns the bytes still available to the use; negative if it is overdrawn. */
+    /** Returns the bytes still available to this memory category; negative if it has exceeded its limit. */
     long balance(MemoryUse use, boolean withHeadroom) {
         if (use == MemoryUse.BORROWED) {
             return Math.min(sizeBytes / PERCENT * BORROWED_PERCENT - usedBytes(use), unusedBytes(false));

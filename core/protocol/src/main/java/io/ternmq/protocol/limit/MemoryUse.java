@@ -1,6 +1,6 @@
 package io.ternmq.protocol.limit;
 
-/** What memory is charged for. Each use has a reserved part of the budget, so that no use can starve another. */
+/** The categories of the memory budget. Each has a reserved part of the budget, so that none can starve another. */
 public enum MemoryUse {
     /** Persistent state, reloaded at every start. */
     METADATA(12, "topics, groups, offsets, stored settings, persistent sessions and retained messages"),
@@ -10,7 +10,7 @@ public enum MemoryUse {
     LEASES(5, "unacknowledged messages and partitions being consumed"),
     /** The fixed cost of each open connection or stream. */
     CONNECTIONS(8, "connections"),
-    /** The fixed cost of MQTT connections, borrowed from the unused reserves of the other uses. */
+    /** The fixed cost of MQTT connections, when it is borrowed from the unused reserves of the other categories. */
     BORROWED(0, "connections"),
     /** Non-persistent state registered by a connected client. */
     SUBSCRIPTIONS(4, "subscriptions, group members and wills"),

@@ -28,7 +28,7 @@ public final class Throttle {
         return rate;
     }
 
-    /** Returns the number of messages allowed now; 0 while throttled. */
+    /** Returns the number of bytes allowed now, or 0 while throttled. A single message may exceed this number. */
     public long messages(long nowMs) {
         return available(messages, nowMs);
     }

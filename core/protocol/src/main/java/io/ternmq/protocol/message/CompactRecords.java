@@ -9,8 +9,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a response for TernMQ's client, leaving out what they repeat. A record is either written
- * in full, which makes it the <em>reference</em>, or in this short form, big-endian:
+ * Writes the records of a response for TernMQ's client, omitting fields that are the same as in an earlier record. A
+ * record is either written in full, which makes it the <em>reference</em>, or in this short form, big-endian:
  * <pre>
  *   0       4        12         20         28          36       38     40
  *   +-------+--------+----------+----------+-----------+--------+------+---…--+------…------+
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompactRecords {
 
-    /** The field of a pull or POP request by which a client accepts the short form. */
+    /** The name of the pull or POP request field with which a client announces that it accepts compact records. */
     public static final String FIELD = "compact";
 
     public static final int QUEUE_OFFSET = Integer.BYTES;
@@ -43,9 +43,9 @@ public final class CompactRecords {
     private int bodyAt;
     private int storeTimestampAt;
     private int queueId;
-    /** The reference's store host and retry count, which are adjacent. */
+    /** The store host and retry count of the last record written in full. The two fields are adjacent in a record. */
     private Expected storeFields = Expected.NONE;
-    /** The reference's topic, with its length. */
+    /** The topic of the last record written in full, including its length prefix. */
     private Expected topic = Expected.NONE;
 
     private Expected properties = Expected.NONE;
@@ -100,7 +100,8 @@ public final class CompactRecords {
         int sharedBytes = properties.commonBytes(src, end - propertiesBytes, propertiesBytes);
         int ownBytes = propertiesBytes - sharedBytes;
         int written = BODY + bodyBytes + ownBytes;
-        // Usually only the end of an id differs. Copy eight bytes at once; the excess is overwritten below.
+        // Usually only the last bytes of the message id differ. Copy eight bytes at once; any extra bytes are
+        // overwritten below.
         if (ownBytes <= Long.BYTES) {
             copyLong(src, end - Long.BYTES, dst, out + written - Long.BYTES);
         } else {
@@ -173,8 +174,8 @@ public final class CompactRecords {
                     return at + EightBytes.first(different);
                 }
             }
-            // Compare the remaining bytes by reading the eight bytes before 'end'. The shift drops the bytes that
-            // precede the remaining ones.
+            // Compare the last few bytes with one eight-byte read that ends at 'end'. The shift discards the leading
+            // bytes of that read, which are not part of the remainder.
             long different = difference(src, address, end - Long.BYTES) >>> (Byte.SIZE * (at + Long.BYTES - end));
             return Math.min(end, at + EightBytes.first(different));
         }

@@ -78,10 +78,10 @@ public final class PropertyNames {
     /** The time at which consumption failed, in epoch milliseconds. */
     public static final String FAILURE_MS = "FAILURE_MS";
 
-    /** In a database: the only group that receives the message, which is a retried dead letter. */
+    /** Database engine only: set on a retried dead letter, and names the only group that receives it. */
     public static final String RETRY_GROUP = "TERN_RETRY_GROUP";
 
-    /** In a database: the number of redeliveries before the message became a dead letter. */
+    /** Database engine only: the number of redeliveries before the message became a dead letter. */
     public static final String DEAD_LETTER_RETRIES = "TERN_DLQ_RETRIES";
 
     public static final char KEY_SEPARATOR = ' ';

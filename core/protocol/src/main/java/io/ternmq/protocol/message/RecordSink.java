@@ -12,7 +12,7 @@ public interface RecordSink {
      */
     boolean accept(DirectBuffer buffer, int index, int length, long offset);
 
-    /** Returns by how many bytes the accepted records were shortened, in total. */
+    /** Returns the total number of bytes saved by writing the accepted records in a shorter form. */
     default int savedBytes() {
         return 0;
     }

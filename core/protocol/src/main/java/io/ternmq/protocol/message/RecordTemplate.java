@@ -22,10 +22,7 @@ public final class RecordTemplate {
     private final CRC32 crc = new CRC32();
     private final byte[] record = new byte[RECORD_BYTES_MAX];
     private final ByteBuffer recordFields = ByteBuffer.wrap(record);
-    /**
-     * The sender's properties in the template record. {@code properties} holds those of the message last passed to
-     * {@link #measure}.
-     */
+    /** The properties that the sender set on the template record. */
     private final byte[] earlierProperties = new byte[RECORD_BYTES_MAX];
 
     private final byte[] properties = new byte[RECORD_BYTES_MAX];
@@ -106,12 +103,12 @@ public final class RecordTemplate {
         return true;
     }
 
-    /** Returns the {@link KeyHash} of the measured message's unique key. */
+    /** Returns the {@link KeyHash} of the unique key of the message last passed to {@link #measure}. */
     public long keyHash(long topicSeed) {
         return KeyHash.of(topicSeed, propertiesView, keyAt, keyEnd - keyAt);
     }
 
-    /** Writes the record of the measured message, as {@link MessageRecordEncoder} would. */
+    /** Writes the record of the message last passed to {@link #measure}, as {@link MessageRecordEncoder} would. */
     public void encode(MessageFields fields, MutableDirectBuffer dst, int index, int length) {
         int bodyBytes = fields.bodyLength();
         fields.body().getBytes(fields.bodyIndex(), record, bodyAt, bodyBytes);

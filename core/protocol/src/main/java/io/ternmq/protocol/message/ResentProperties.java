@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which properties a stored message keeps when it is resent, retried or redriven. */
 public final class ResentProperties {
     private static final Set<String> REMOVED = Set.of(
-            // added by failed deliveries
+            // these properties are added by failed deliveries
             PropertyNames.RETRY_TOPIC,
             PropertyNames.RETRY_GROUP,
             PropertyNames.ORIGIN_MESSAGE_ID,
@@ -22,7 +22,7 @@ public final class ResentProperties {
             PropertyNames.POP_CHECK,
             PropertyNames.FAILURE,
             PropertyNames.FAILURE_MS,
-            // would defer the new delivery
+            // these properties would delay the new delivery
             PropertyNames.DELAY_LEVEL,
             PropertyNames.REAL_TOPIC,
             PropertyNames.REAL_QUEUE_ID,
@@ -31,7 +31,8 @@ public final class ResentProperties {
             PropertyNames.TIMER_DELAY_MS,
             PropertyNames.TIMER_OUT_MS,
             PropertyNames.TRANSACTION_PREPARED,
-            // would make the copy a request, which a consumer drops because its caller no longer waits
+            // these properties mark a request-reply call; a consumer would drop the copy because the caller no longer
+            // waits
             PropertyNames.CORRELATION_ID,
             PropertyNames.REPLY_TO_CLIENT,
             PropertyNames.TTL);

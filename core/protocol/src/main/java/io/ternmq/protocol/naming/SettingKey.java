@@ -2,10 +2,10 @@ package io.ternmq.protocol.naming;
 
 /** The key of a key-value setting stored in the broker, such as a topic's queue order. */
 public record SettingKey(String namespace, String key) {
-    /** Schedules. Clients change them only through validating requests. */
+    /** The namespace for schedules. Clients can change them only through dedicated requests, which validate them. */
     public static final String SCHEDULES = "TERN_SCHEDULE";
 
-    /** Alerts. Their channel addresses are secret. */
+    /** The namespace for alerts. The addresses of their notification channels are secret. */
     public static final String ALERTS = "TERN_ALERT";
 
     /** User accounts. Their credentials are secret. */

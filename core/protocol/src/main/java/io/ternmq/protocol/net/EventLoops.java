@@ -110,8 +110,8 @@ public record EventLoops(
     }
 
     /**
-     * Schedules the timer from the loop itself. A timer from another thread may already be due, and would run without a
-     * poll.
+     * Schedules the timer from the event loop itself. If another thread scheduled it, the timer might already be due
+     * when the loop sees it, and would then run before the next I/O poll.
      */
     private static Future<Boolean> afterNextPoll(EventLoop loop) {
         Promise<Boolean> polled = loop.newPromise();

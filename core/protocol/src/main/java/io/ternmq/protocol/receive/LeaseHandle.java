@@ -37,10 +37,7 @@ public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {
         return new LeaseHandle(queue, offsets, newPopTimeMs);
     }
 
-    /**
-     * Returns the topic that stores a message that the group received from a topic: that topic itself, or the retry
-     * topic.
-     */
+    /** Returns the topic in which a received message is stored: the subscribed topic, or the group's retry topic. */
     public static String storedTopic(String group, String topic, boolean isRetry) {
         return isRetry ? Names.retryTopic(group) : topic;
     }

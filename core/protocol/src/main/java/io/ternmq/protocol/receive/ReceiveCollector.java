@@ -3,8 +3,8 @@ package io.ternmq.protocol.receive;
 /** Collects the messages of a receive by lease. */
 public interface ReceiveCollector extends ResponseCollector<LeasedMessageSink, ReceiveOutcome> {
     /**
-     * Sets the pop time (the time at which the leases were taken), which identifies the leases of the messages
-     * collected after this call.
+     * Sets the pop time, which is when the leases were taken. It applies to the messages collected after this call, and
+     * identifies their leases.
      */
     void setPopTime(long popTimeMs);
 

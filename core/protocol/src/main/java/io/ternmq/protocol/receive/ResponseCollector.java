@@ -33,7 +33,7 @@ public interface ResponseCollector<S, T> extends Callback<T> {
 
     void discard();
 
-    /** Implemented by the collectors of reads by offset whose clients can read from a follower. */
+    /** A collector for a read by offset whose client can also read from a follower. */
     interface Redirectable {
 
         /** Returns the follower that the request came through, or an empty string. */

@@ -6,11 +6,11 @@ public final class PullRedirect {
     /** The broker id, in the route, of the node for the next pull; 0 is the leader. */
     public static final String BROKER_ID = "suggestWhichBrokerId";
 
-    /** That node's HOST:PORT, if it is a follower. A TernMQ extension. */
+    /** The HOST:PORT of the node for the next pull, if that node is a follower. A TernMQ extension. */
     public static final String ADDRESS = "suggestedAddress";
 
     /**
-     * The pull's offset. Set only in responses between nodes whose body holds the records' locations instead of the
+     * The offset that the pull requested. Set only in an inter-node response that carries record locations instead of
      * records.
      */
     public static final String LOCATED_FROM = "locatedFrom";

@@ -59,8 +59,8 @@ public record PullRequest(
     }
 
     /**
-     * Returns the subscription, or null if the request's subscription flag is not set. An unflagged subscription is
-     * ignored because it may be long, and a suspended pull would keep it in memory.
+     * Returns the subscription, or null if the request's subscription flag is not set. Without the flag the field is
+     * not read, because it may be long and would stay in memory during a long poll.
      */
     private static @Nullable String subscription(RemotingFrame frame, NameCache names) {
         return (frame.getInt("sysFlag") & FLAG_SUBSCRIPTION) == 0 ? null : optionalName(frame, "subscription", names);

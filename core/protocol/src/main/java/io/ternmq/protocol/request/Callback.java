@@ -41,8 +41,8 @@ public interface Callback<T> {
     }
 
     /**
-     * Returns a callback for an intermediate step of this request. If that step is rejected or its outcome is unknown,
-     * the returned callback forwards that to this callback.
+     * Returns a callback for an intermediate step of this request. A rejection or unknown outcome of the step is
+     * forwarded to this callback.
      *
      * @param next continues the request with the step's result
      */

@@ -36,8 +36,8 @@ public enum ErrorCode {
     /** The disk is full. Reads still work, and writes resume once space is available. */
     DISK_FULL(Kind.READ_ONLY),
     /**
-     * The shard is read-only because corruption was found at startup, and state changes may have been lost with it. An
-     * operator must accept the corruption before writes resume.
+     * The shard is read-only because corruption was found at startup. State changes may have been lost. An operator
+     * must accept the corruption before writes resume.
      */
     READ_ONLY(Kind.READ_ONLY),
     /** Not a rejection: the log failed during the request, which may or may not have taken effect. */

@@ -11,7 +11,7 @@ public interface ProduceCallback extends Callback<StoredMessages> {
      * Provides or enlarges the record buffer. Called on the sending thread. The buffer must stay untouched until the
      * send completes.
      *
-     * @param view must be made to wrap a buffer of the new size that starts with the view's current content
+     * @param view the implementation must point it at a buffer of the new size, preserving its current content
      * @param bytes the new size, larger than the current one
      */
     default void allocate(UnsafeBuffer view, int bytes) {

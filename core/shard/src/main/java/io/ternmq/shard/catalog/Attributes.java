@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Validates topic and group attributes. Attributes that would have no effect are rejected by name. */
+/** Validates topic and group attributes. An attribute that would have no effect is rejected, and the error names it. */
 public final class Attributes {
     private static final String QUEUE_TYPE = "queue.type";
     private static final Set<String> QUEUE_TYPES = Set.of("SimpleCQ", "BatchCQ");

@@ -11,8 +11,8 @@ import io.ternmq.protocol.naming.SettingKey;
 public final class Partitioner {
     /**
      * The setting that holds the number of the first queue created under the unified mapping. Queue numbers only grow,
-     * so this one setting identifies every topic created since. Because it is an ordinary setting, cluster nodes that
-     * run an older version replicate it without having to understand it.
+     * so every topic with this or a higher queue number uses that mapping. Because it is an ordinary setting, cluster
+     * nodes that run an older version replicate it without having to understand it.
      */
     public static final SettingKey FIRST_UNIFIED_QUEUE = new SettingKey(SettingKey.PARTITIONER, "first-queue");
 

@@ -2,7 +2,9 @@ package io.ternmq.shard.claim;
 
 import java.util.Arrays;
 
-/** The offsets that a group had acknowledged when its lease consumers released a queue. Immutable. */
+/**
+ * The offsets that a group had acknowledged in a queue when it stopped consuming that queue by lease (POP). Immutable.
+ */
 public final class AcknowledgedOffsets {
     private final long end;
     private final long[] open;
@@ -35,7 +37,7 @@ public final class AcknowledgedOffsets {
         return open.length == 0 ? end : open[0];
     }
 
-    /** Returns the offset from which nothing is acknowledged. */
+    /** Returns the end of the acknowledged range: no offset at or after it is acknowledged. */
     public long end() {
         return end;
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueClaim {
     /**
-     * A renewal updates the lock's expiry only if the expiry would change by more than the lock time divided by this
-     * value.
+     * Limits how often renewals update the lock's expiry. An update is skipped unless it moves the expiry by more than
+     * the lock time divided by this value.
      */
     private static final int RENEWALS_PER_LOCK = 4;
 
@@ -88,7 +88,7 @@ public final class QueueClaim {
         }
     }
 
-    /** Frees the queue if the member that left the group owned it. */
+    /** Frees the queue if the given member owns it. Called when that member leaves the group. */
     public void release(Connection member) {
         Owner current = owner();
         while (current.puller == member && !owner.compareAndSet(current, FREE)) {
@@ -161,7 +161,7 @@ public final class QueueClaim {
         return !isLeased() && (before == null || offset >= before.floor());
     }
 
-    /** Expires a claim that was not renewed. Returns whether it is unowned and can be removed safely. */
+    /** Expires the claim if it was not renewed. Returns whether the claim has no owner and can be removed safely. */
     boolean retire(long nowMs, long retentionMs) {
         Owner current = owner();
         boolean isOver = acknowledged == null || nowMs - leaseEndedMs >= retentionMs;
