@@ -159,7 +159,9 @@ final class ServerEngine implements Engine {
         return connections.schedule(delay, task)::run;
     }
 
-    /** Application callbacks may block, even on this instance, so they must not run on a shared event loop. */
+    /**
+     * Application callbacks must not run on a shared event loop, because they may block, even on calls to this engine.
+     */
     @Override
     public Executor callbacks() {
         return callbacks;

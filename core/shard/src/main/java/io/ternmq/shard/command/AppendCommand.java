@@ -24,7 +24,7 @@ public abstract class AppendCommand extends Command {
         this(AppendRule.NONE, queueNo, messages);
     }
 
-    /** Takes ownership of the array. The rule adds type-specific checks and records. */
+    /** Takes ownership of the array. The rule adds the checks and records that this kind of message needs. */
     protected AppendCommand(AppendRule rule, int queueNo, EncodedMessage... messages) {
         this.rule = rule;
         this.queueNo = queueNo;

@@ -1,6 +1,9 @@
 package io.ternmq.shard.command;
 
-/** Adds type-specific checks and records to an append. Called on the shard thread. */
+/**
+ * Extends an append with the checks and records that one kind of message needs, such as a timed or half message. Called
+ * on the shard thread.
+ */
 public interface AppendRule {
     AppendRule NONE = new AppendRule() {
         @Override

@@ -24,12 +24,12 @@ public abstract class Command {
         return true;
     }
 
-    /** Returns the off-heap bytes held until completion, which count against the mailbox limit. */
+    /** Returns the off-heap bytes that this command holds until it completes. They count against the mailbox limit. */
     public int heldBytes() {
         return 0;
     }
 
-    /** Returns the estimated heap size of the whole request during a long poll. */
+    /** Returns the estimated heap bytes that the whole request occupies while it waits in a long poll. */
     public int heapBytes() {
         return WAITING_REQUEST_BYTES;
     }

@@ -21,8 +21,9 @@ public interface Decision {
     long RETRY_MS = 1_000;
 
     /**
-     * Returns the state as earlier commands left it. The state is changed only by appending records. The current
-     * command's topic changes are visible immediately; its other changes become visible only after it finishes.
+     * Returns the state as earlier commands left it. The state is changed only by appending records. If the current
+     * command changes a topic, that is visible immediately. All other changes become visible only after the command
+     * finishes.
      */
     ShardState state();
 
@@ -79,7 +80,8 @@ public interface Decision {
     }
 
     /**
-     * Like {@link #requireMemory}, but may use the budget's headroom. For work that serves existing clients.
+     * Like {@link #requireMemory}, but may also use the headroom, the part of the memory budget that is reserved for
+     * serving existing clients.
      *
      * @throws RejectedException if the headroom is exhausted too
      */
@@ -113,7 +115,7 @@ public interface Decision {
     /** Completes the command once the queue has a message at or after its offset, or at its deadline. */
     void await(AwaitMessages waiter);
 
-    /** Yields: the command does not complete now and runs again in the next iteration. */
+    /** Runs the command again in the shard's next iteration, instead of completing it now. */
     void continueLater(Command command);
 
     /** Defers completion. The caller keeps the command and must resubmit it. */

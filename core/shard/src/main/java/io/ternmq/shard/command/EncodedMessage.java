@@ -67,7 +67,10 @@ public final class EncodedMessage {
         return keyHashes;
     }
 
-    /** Returns the size in the log: the record plus the row that describes it in its log entry's table of messages. */
+    /**
+     * Returns the bytes that the message takes in the log: its record, plus its row in the message table of the log
+     * entry.
+     */
     public long logBytes() {
         return CommandLimits.messageBytes(length, keyHashes.length);
     }

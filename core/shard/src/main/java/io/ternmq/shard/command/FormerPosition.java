@@ -21,9 +21,9 @@ import org.agrona.collections.LongArrayList;
  * copied to the end of the log so that it survives retention. The key index then maps both the message's original
  * position and its position before the latest move to the current position.
  *
- * <p>The record of a committed transactional message has no field for its commit position, because it holds the half
- * message's position. Every move therefore preserves the commit position in two additional index keys: its hash and the
- * position itself.
+ * <p>The record of a committed transactional message stores the position of its half message, not the position at which
+ * it was committed. Every move therefore saves the commit position in two additional index keys: one is the hash of the
+ * position, the other is the position itself.
  */
 public final class FormerPosition {
     /**
@@ -82,7 +82,8 @@ public final class FormerPosition {
         // Use a separate buffer, because the caller's buffer still holds the record.
         try (ReadScratch scratch = new ReadScratch()) {
             long[] keys = reader.movedKeyHashes(record.position(), scratch);
-            for (int i = keys.length - 1; i > 0; i--) { // from the end, because the sender's keys come first
+            // Search backwards, because the producer's keys come before the position keys.
+            for (int i = keys.length - 1; i > 0; i--) {
                 if (keys[i - 1] == hash(Long.reverse(keys[i]))) {
                     return Long.reverse(keys[i]);
                 }

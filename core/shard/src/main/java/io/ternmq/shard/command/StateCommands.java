@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Factories for commands that read or change topics, groups, offsets and settings. Thread-safe. */
 public final class StateCommands {
-    /** The maximum record size of one offset, including the deletion of its leases. */
+    /**
+     * The maximum bytes of the records written for one offset, including the record that deletes the queue's leases.
+     */
     private static final int OFFSET_BYTES = 1_024;
 
     /** Prefix of internal settings, such as those for alerts and redrives. */
@@ -50,7 +52,9 @@ public final class StateCommands {
         });
     }
 
-    /** Like {@link #putTopicIfAbsent}, for the few internal topics, which the memory budget never rejects. */
+    /**
+     * Like {@link #putTopicIfAbsent}, but never rejected for lack of memory. Use it only for the few internal topics.
+     */
     public static Command putInternalTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
         return StateCommand.write(outcome, d -> {
             if (d.state().topics().get(config.name()) == null) {
@@ -106,8 +110,8 @@ public final class StateCommands {
 
     /**
      * Commits an offset for a caller that is not a member of the group. The offset is visible immediately and is
-     * written together with other offsets within a second, so a crash redelivers at most that second's messages. If
-     * the queue is leased, this acts like {@link #resetOffsets} and ends all leases on the queue.
+     * written to the log within a second. A crash therefore loses at most one second of commits. If the queue is
+     * leased, this acts like {@link #resetOffsets} and ends all leases on the queue.
      */
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return StateCommand.write(outcome, d -> {
@@ -155,8 +159,8 @@ public final class StateCommands {
     }
 
     /**
-     * Finds the current position of the pending half message originally stored at {@code id}. The result is {@code id}
-     * itself if there is none.
+     * Finds the current position of the pending half message originally stored at {@code id}. If no such message is
+     * pending, the result is {@code id} itself.
      */
     public static Command locateHalfMessage(long id, Outcome<Long> outcome) {
         return StateCommand.read(outcome, d -> {
@@ -265,8 +269,8 @@ public final class StateCommands {
     }
 
     /**
-     * Checks that the offset fits the memory budget. Returns the memory needed for this offset plus
-     * {@code earlierBytes}, the memory needed for the offsets that the command has already checked.
+     * Checks that the offset fits the memory budget. {@code earlierBytes} is the memory needed for the offsets already
+     * checked. Returns the new total, including this offset.
      */
     private static long admitOffset(Decision decision, CommittedOffset offset, long earlierBytes) {
         long bytes = decision.state().progress().growthBytes(offset.group(), offset.topic(), offset.queueId());

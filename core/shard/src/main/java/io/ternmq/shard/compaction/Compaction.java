@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * topic, it also moves the unexpired messages of all other queues. Shard thread only, except {@link #scan}.
  */
 public final class Compaction implements Relocator {
-    /** The usual size of the row that describes a moved message in its log entry's table of messages. */
+    /** The usual number of bytes that a moved message adds to the message table of its log entry. */
     public static final int ROW_BYTES = (int) CommandLimits.messageBytes(0, 1 + FormerPosition.KEYS_MAX);
 
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
@@ -40,16 +40,16 @@ public final class Compaction implements Relocator {
     private static final int COUNT_MAX = 64;
 
     /**
-     * The maximum number of messages moved per command when all retained messages are moved. It is higher, because
-     * those messages are mostly adjacent in the log.
+     * The maximum number of messages moved per command with per-topic retention. It is higher than {@link #COUNT_MAX},
+     * because those messages are mostly adjacent in the log.
      */
     private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
     /**
-     * The retry interval after a read error. After {@link #RETRY_TIMEOUT_MS}, the message counts as corrupt and is
-     * dropped. With per-topic retention, the message is instead kept until the disk is full, and the read is retried
-     * only once per timeout, because each attempt may block.
+     * The retry interval after a read error. Normally, a message that is still unreadable after
+     * {@link #RETRY_TIMEOUT_MS} is dropped as corrupt. With per-topic retention, it is kept until the disk is full. The
+     * read is then retried only once per timeout, because each attempt may block.
      */
     private static final long RETRY_INTERVAL_MS = 1_000;
 
@@ -103,7 +103,8 @@ public final class Compaction implements Relocator {
     }
 
     /**
-     * Returns how far retention may trim. A new position starts an asynchronous scan, so the caller must poll.
+     * Returns how far retention may trim. A call with a new position starts a background scan, so call again later for
+     * the result.
      *
      * @param startPosition the current start of the log
      * @param position the start that retention wants
@@ -172,7 +173,10 @@ public final class Compaction implements Relocator {
                 : new Found(current.liveBytes(), current.keptBytes(), current.cost());
     }
 
-    /** Returns the position of the last message whose read errors blocked a trim for longer than the timeout, or -1. */
+    /**
+     * Returns the position of the last message that stayed unreadable beyond the retry timeout and so blocked a trim,
+     * or -1 if there is none.
+     */
     public long blockedPosition() {
         return blockedPosition;
     }
@@ -201,7 +205,7 @@ public final class Compaction implements Relocator {
             Command moves = new InternalCommand(decision -> move(decision, current));
             executor.accept(moves);
             if (moves.isRejected()) {
-                // Scan again: the command wrote nothing, but has advanced the cursor over the scan's results.
+                // The rejected command wrote nothing, but it has already consumed some scan results. Scan again.
                 begin(current.again());
             }
             return false;

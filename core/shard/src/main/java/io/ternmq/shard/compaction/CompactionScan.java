@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * to the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions
  * lose nothing. In doubt, a message is retained.
  *
- * <p>A message without a body is a tombstone. A tombstone is dropped, unless compaction has copied an older version to
- * a later log position, so that the older version would reappear.
+ * <p>A message without a body is a tombstone. A tombstone is normally dropped. It is retained if compaction has copied
+ * an older version to a later log position, because that version would reappear without the tombstone.
  *
  * <p>A message with a read error is retained. So is every later tombstone in its queue, because the tombstone may have
  * the same key. A message that fails validation is dropped. Read errors and validation failures are both counted and
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class CompactionScan {
     /** Messages examined per step. */
     private static final int STEP_COUNT = 256;
-    /** Versions examined per key, newest first; more than one is rare. */
+    /** The maximum number of stored messages examined per key, newest first. Usually one is enough. */
     private static final int VERSIONS_MAX = 64;
 
     /** Reading a message costs about as much as examining this many index entries. */
@@ -291,8 +291,8 @@ final class CompactionScan {
     }
 
     /**
-     * Returns whether no newer version is found at a higher log position. Versions at lower positions are not checked:
-     * they are older, unless they arrived while compaction was relocating this message.
+     * Returns whether no newer message with the same key is found at a higher log position. Lower positions are not
+     * checked. A message there is older, unless it arrived while compaction was moving the candidate.
      */
     private boolean isNewest(Candidate candidate, ReadScratch scratch) {
         findVersions(candidate);
@@ -304,7 +304,10 @@ final class CompactionScan {
         return true;
     }
 
-    /** Returns whether an older version could outlive the tombstone, with no newer version superseding both. */
+    /**
+     * Returns whether the tombstone is still needed to hide an older message with the same key. It is not needed if the
+     * key has a newer message.
+     */
     private boolean shadowsOlderVersion(Candidate tombstone, ReadScratch scratch) {
         boolean hides = !findVersions(tombstone) || mayHideUnread(tombstone);
         for (int i = 0; i < versions.size() && versions.getLong(i) > tombstone.position(); i++) {

@@ -9,21 +9,25 @@ import org.agrona.collections.Long2LongHashMap;
  * examine the queue's whole index.
  *
  * <p>For a chunk of consecutive offsets, it keeps a lower bound of the positions of its messages. A bound stays valid,
- * because messages only move forward. A bound never exceeds the committed position at the start of its scan, so that
- * every chunk is eventually evicted, even a chunk that has only holes. Used only on the log's background thread.
+ * because messages only move forward. Each bound is capped at the position that was committed when its scan began. The
+ * cap ensures that every chunk is eventually evicted, even one without messages. Used only on the log's background
+ * thread.
  */
 final class SkippableChunks {
     private static final int CHUNK_OFFSETS = 4_096;
     private static final long NONE = -1;
 
-    /** The bounds by queue number and chunk. All are at or after {@link #before}. */
+    /**
+     * The lowest possible log position of each chunk's messages, by queue number and chunk. No value is below
+     * {@link #before}.
+     */
     private final Int2ObjectHashMap<Long2LongHashMap> bounds = new Int2ObjectHashMap<>();
 
     private long before;
     private long committedPosition;
     private int queueNo;
 
-    /** The first chunk of the queue whose offsets the scan sees in full. */
+    /** The queue's first chunk that starts at or after the queue's first offset. */
     private long firstWholeChunk;
 
     private long chunk = NONE;
@@ -77,8 +81,8 @@ final class SkippableChunks {
     }
 
     /**
-     * Stores the current chunk's bound. An existing bound is not replaced, because the scan has then skipped part of
-     * the chunk.
+     * Stores the lowest log position seen in the current chunk. An existing value is kept, because in that case the
+     * scan has skipped part of the chunk.
      */
     private void endChunk() {
         if (chunk >= firstWholeChunk && chunkBound >= before) {

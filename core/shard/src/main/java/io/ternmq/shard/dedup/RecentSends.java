@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of the log positions of recent messages, indexed by a hash of unique key and body. Leaders and
- * followers both maintain it. Its pages exist only while they hold sends of the retry window, so its size follows the
- * send rate. Not thread-safe.
+ * followers both maintain it. The buffer is allocated in pages, and a page is freed once its sends are too old to be
+ * retried. Memory use therefore follows the send rate. Not thread-safe.
  * <pre>
  *   newest[bucket] ─► send number ─► earlierBy[slot] ─► previous send in the bucket ─► …
  * </pre>
@@ -39,7 +39,10 @@ public final class RecentSends {
         final long[] positions;
         final int[] senders;
 
-        /** The low 32 bits of each message's born timestamp, which suffice because only close times are compared. */
+        /**
+         * The low 32 bits of each message's born timestamp. That is enough, because the timestamps being compared are
+         * close together.
+         */
         final int[] sentMs;
 
         final int[] earlierBy;
@@ -59,8 +62,9 @@ public final class RecentSends {
     private final int pageMask;
 
     /**
-     * For each hash bucket, the low 32 bits of the sequence number of its newest send. A value that is 2^32 sends old
-     * wraps around and points to a send of another bucket. That is harmless, because no hash matches there.
+     * For each hash bucket, the low 32 bits of the sequence number of its newest send. After 2^32 further sends, a
+     * stale value may point to a send in another bucket. That is harmless, because the hash of that send will not
+     * match.
      */
     private final int[] newest;
 
@@ -193,7 +197,8 @@ public final class RecentSends {
     }
 
     /**
-     * Returns whether a send with the given born timestamp is older than the send in the slot, which then overtook it.
+     * Returns whether a send with the given born timestamp was overtaken by the send in the slot, that is, whether it
+     * was created earlier.
      */
     boolean isOvertaken(int slot, long bornMs) {
         return (int) bornMs - page(slot).sentMs[slot & pageMask] < 0;
@@ -205,7 +210,7 @@ public final class RecentSends {
         page(slot).sentMs[slot & pageMask] = (int) bornMs;
     }
 
-    /** Returns a sender number that is unique across leadership terms of this process. */
+    /** Returns a new sender number. This process never reuses one, even after a leader change. */
     int newSender() {
         return ++lastSender;
     }

@@ -9,7 +9,10 @@ import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.DeduplicationEntry;
 import org.jspecify.annotations.Nullable;
 
-/** Skips a retried message and reports the original's offset and position. One instance per command. */
+/**
+ * Skips a message that the producer has sent again as a retry, and reports the offset and position of the original. One
+ * instance per command.
+ */
 final class RetriedSendRule implements DuplicateDetectingRule {
     private final RetriedSends retriedSends;
     private final AppendRule rule;

@@ -32,8 +32,8 @@ public final class RetriedSends {
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The maximum number of stored messages examined per hash. Only the newest can have come from a client's send; the
-     * others are copies made by the broker.
+     * The maximum number of stored messages examined per hash. Of the messages that clients sent, only the newest
+     * matters. More are examined because the broker's own copies have the same hash.
      */
     private static final int CANDIDATES_MAX = 8;
 
@@ -118,9 +118,9 @@ public final class RetriedSends {
     }
 
     /**
-     * Returns whether the sender of the original got or will get the response, which is assumed if that sender is
-     * still connected. A negative sender number means that the message was acknowledged a second time, in response to
-     * a retry.
+     * Returns whether the sender of the original message can be assumed to get the response. The sender must still be
+     * connected, and the response must not have been slow. A negative sender number marks a response to a retry, for
+     * which only the connection is checked.
      */
     private boolean isAcknowledged(int slot) {
         int number = recent.sender(slot);

@@ -20,7 +20,7 @@ final class Senders {
         this.newNumber = newNumber;
     }
 
-    /** Returns the connection's number; null maps to a number that is never connected. */
+    /** Returns the connection's number. A null connection gets a number that always counts as disconnected. */
     int number(@Nullable Connection connection) {
         if (connection == null) {
             return RecentSends.OTHER_NODE;

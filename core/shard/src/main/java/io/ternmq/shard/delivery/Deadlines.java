@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * no memory. Shard thread only.
  */
 public final class Deadlines {
-    /** The id of no timer. */
+    /** The id that stands for "no timer". */
     public static final long NONE = -1;
 
     /** The timer resolution, provided that {@link #poll} is called at least this often. */

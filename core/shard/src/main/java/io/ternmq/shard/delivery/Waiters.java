@@ -42,7 +42,7 @@ public final class Waiters {
         }
     }
 
-    /** Adds a waiter. A rejected waiter becomes ready immediately. */
+    /** Adds a waiter. If the waiter is rejected, it completes without waiting. */
     public void add(AwaitMessages command) {
         if (count >= COUNT_MAX) {
             command.reject(ErrorCode.BUSY, "waiting consumers: " + COUNT_MAX + " (expected: fewer)");
@@ -62,7 +62,7 @@ public final class Waiters {
         }
         List<Waiting> waiting = byQueue.get(queueNo);
         if (waiting != null) {
-            // Backwards, so that the element swapped in by a removal was already visited.
+            // Iterate backwards: a removal fills the gap with the last element, which has then already been visited.
             for (int i = waiting.size() - 1; i >= 0; i--) {
                 Waiting waiter = waiting.get(i);
                 if (waiter.command.wants(tagHash) || waiter.command.isAbandoned()) {
@@ -88,7 +88,8 @@ public final class Waiters {
     }
 
     /**
-     * Returns whether there are no waiters; otherwise {@link #expire} must be called within {@link Deadlines#TICK_MS}.
+     * Returns whether there are no waiters. While there are any, call {@link #expire} at least every
+     * {@link Deadlines#TICK_MS} ms.
      */
     public boolean isEmpty() {
         return count == 0;

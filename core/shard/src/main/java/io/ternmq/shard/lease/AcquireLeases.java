@@ -58,7 +58,7 @@ public abstract class AcquireLeases extends LeasePoll {
         return leasedBytes;
     }
 
-    /** Returns the pop time in epoch milliseconds, which with queue and offset identifies each lease. */
+    /** Returns the pop time, in epoch milliseconds. A lease is identified by its pop time, queue and offset. */
     public final long popTimeMs() {
         return popTimeMs;
     }

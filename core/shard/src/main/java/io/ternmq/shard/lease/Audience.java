@@ -3,18 +3,17 @@ package io.ternmq.shard.lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a group that may receive a message. A lane is a named canary lane; consumers without a lane are
- * base consumers.
+ * The consumers of a group that may receive a message. Regular consumers are those without a canary lane.
  *
  * @param topic restricts the message to consumers of this topic; null for no restriction
- * @param lane restricts the message to consumers of this lane, or to base consumers while the lane has no consumers;
- *     empty for base consumers only; null until the message has been read
+ * @param lane the canary lane whose consumers get the message. While that lane has no consumers, regular consumers get
+ *     it. Empty for regular consumers only; null until the message has been read
  */
 record Audience(@Nullable String topic, @Nullable String lane) {
-    /** The message has not been read yet. */
+    /** A placeholder for a message that has not been read yet, so that its consumers are unknown. */
     static final Audience UNREAD = new Audience(null, null);
 
-    /** The audience of a message without a canary lane. */
+    /** Regular consumers, which receive the messages that have no canary lane. */
     static final Audience BASE = new Audience(null, "");
 
     boolean isRead() {

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * for this. Shard thread only.
  */
 final class AudienceRules {
-    /** The maximum in-flight messages per queue reserved for consumers of other topics. */
+    /** The maximum number of in-flight messages per queue that are reserved for the consumers of a specific topic. */
     static final int RESERVED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
     /**
      * The maximum number of in-flight messages per queue that are assigned to canary lanes. Further messages go to
-     * base consumers, which have no lane.
+     * regular consumers.
      */
     static final int LANED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
     /**
-     * Ready messages are kept in one list per audience. Once there are this many lists, messages of canary lanes
-     * without consumers join the list for base consumers.
+     * The maximum number of lists of ready messages; there is one list per set of eligible consumers. At this limit, a
+     * message goes to regular consumers if its canary lane has no consumers.
      */
     private static final int LISTS_MAX = 64;
     /** The maximum messages read per request. */
@@ -37,7 +37,7 @@ final class AudienceRules {
         this.ready = ready;
     }
 
-    /** Returns whether the requester belongs to the audience. */
+    /** Returns whether the requesting consumer is one of those that may receive the message. */
     boolean isFor(Audience audience, Search search) {
         String reservingTopic = audience.topic();
         if (reservingTopic != null
@@ -60,9 +60,9 @@ final class AudienceRules {
     }
 
     /**
-     * Determines a message's audience from its properties. The message goes to base consumers (those without a canary
-     * lane) if too many messages of the queue already wait for lanes. The same applies in a retry topic if too many
-     * messages are reserved for consumers of other topics.
+     * Determines which consumers may receive a message. The message goes to regular consumers instead of its canary
+     * lane if too many messages of the queue already wait for lanes. In a retry topic, it also goes to them if too many
+     * messages are reserved for specific topics.
      *
      * @param originalTopic the original topic of a retried message, or null
      */
@@ -90,7 +90,7 @@ final class AudienceRules {
         return reservedCount >= RESERVED_MAX;
     }
 
-    /** Reads ready messages whose audience is unknown. Returns false if more remain. */
+    /** Reads the ready messages whose eligible consumers are not known yet. Returns false if some remain unread. */
     boolean readAll(RoutingReader routingReader) {
         for (int count = 0; count < READ_MAX; count++) {
             MessageLease messageLease = ready.poll(audience -> !audience.isRead());
@@ -103,7 +103,7 @@ final class AudienceRules {
         return false;
     }
 
-    /** Returns the message's audience, reading the message if lanes are in use. */
+    /** Returns which consumers may receive the message. Reads the message only if canary lanes are in use. */
     Audience read(MessageLease messageLease, RoutingReader routingReader) {
         Audience audience = messageLease.audience();
         if (!audience.isRead() && topic.usesLanes()) {

@@ -59,8 +59,8 @@ final class DeliveryBatch {
     }
 
     /**
-     * Returns whether the request's leases may be stored as ranges. They may not if they are renewed automatically,
-     * cached for a retried request, persisted individually or assigned to a canary lane.
+     * Returns whether the request's leases may be stored as offset ranges. Ranges cannot hold leases that are renewed
+     * automatically, cached for a retried request, persisted individually or assigned to a canary lane.
      */
     boolean allowsRanges() {
         return allowsRanges;
@@ -117,7 +117,7 @@ final class DeliveryBatch {
         return byQueue.values();
     }
 
-    /** Returns a lease for every message, which dissolves the ranges. */
+    /** Splits all offset ranges into individual leases, and returns the lease of every message. */
     List<MessageLease> toLeases() {
         List<MessageLease> all = new ArrayList<>(count);
         for (OfQueue each : byQueue.values()) {

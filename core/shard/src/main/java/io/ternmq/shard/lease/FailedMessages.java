@@ -29,8 +29,8 @@ final class FailedMessages {
 
     private static final long BYTES_MAX = 256 * 1024;
     /**
-     * A command's lease records may take up the command size limit divided by this value, so that they always fit into
-     * the command together with the message copies.
+     * Lease records may use at most 1/n of a command's size limit, where n is this value. The rest is left for the
+     * message copies.
      */
     private static final int LEASE_RECORDS_DIVISOR = 4;
     /** The retry delay when dead-lettering fails or the disk is full. */
@@ -92,8 +92,8 @@ final class FailedMessages {
     }
 
     /**
-     * Copies messages and records them as acknowledged atomically. Leases are closed only after all copies were made,
-     * because a failing command writes nothing.
+     * Copies messages and, in the same atomic write, records the originals as acknowledged. Leases are closed only
+     * after all copies were made, because a failing command writes nothing.
      */
     private void moveSome(Decision decision) {
         closing = false;
@@ -166,7 +166,10 @@ final class FailedMessages {
                         decision);
     }
 
-    /** Schedules another dead-lettering attempt. A delayed message just stays in its queue until its retry. */
+    /**
+     * Called when a message could not be moved. If the message is out of retries, schedules another attempt to
+     * dead-letter it. Any other message stays in its queue until its retry is due.
+     */
     private static void retryLater(MessageLease messageLease, long nowMs) {
         if (messageLease.state() == MessageLease.State.EXHAUSTED) {
             Deadlines deadlines = messageLease.queue().topic().deadlines();

@@ -9,9 +9,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-flight messages of one queue. Each is either in a {@link LeaseRange} or has a {@link MessageLease}. Getting a
- * message's lease takes the message out of its range, so only the code that leases and acknowledges has to handle
- * ranges. Shard thread only.
+ * The in-flight messages of one queue. Each is either in a {@link LeaseRange} or has a {@link MessageLease}. Looking up
+ * a message in a range converts it to an individual lease. Most callers therefore never see ranges. Shard thread only.
  */
 final class InFlightLeases {
     private final Long2ObjectHashMap<MessageLease> singles = new Long2ObjectHashMap<>();
@@ -30,7 +29,10 @@ final class InFlightLeases {
         return rangedCount;
     }
 
-    /** Returns whether the message was not in flight before. It must not be in a range. */
+    /**
+     * Adds a lease, and returns whether the message was not in flight before. The message must not be in a
+     * {@link LeaseRange}.
+     */
     boolean put(MessageLease messageLease) {
         return singles.put(messageLease.offset(), messageLease) == null;
     }
@@ -79,7 +81,10 @@ final class InFlightLeases {
         return range == null ? singles.get(offset) : split(range, offset);
     }
 
-    /** Returns a lease for every message. Those from ranges come last and in offset order, which makes a sort cheap. */
+    /**
+     * Returns a lease for every message. Leases split from ranges come last and in offset order, so the list is cheap
+     * to sort.
+     */
     List<MessageLease> all() {
         List<MessageLease> all = new ArrayList<>(size());
         singles.values().forEach(all::add);

@@ -34,7 +34,7 @@ final class InFlightLimit {
         return countMax;
     }
 
-    /** Thread-safe. Groups that are already paused continue once they acknowledge. */
+    /** Sets the limit. Thread-safe. A group that is already paused resumes only after it acknowledges messages. */
     void setCountMax(int newCountMax) {
         countMax = newCountMax;
     }
@@ -76,7 +76,8 @@ final class InFlightLimit {
 
         /**
          * Returns how many more messages the group may have in flight. This is half the difference between the
-         * remaining capacity and the group's count, because each message lowers the one and raises the other.
+         * remaining capacity and the group's count, because each new message both uses up capacity and adds to the
+         * count.
          */
         long capacity() {
             return (Math.min(countMax, budgetCountMax) - count - groupCount + 1) / 2;

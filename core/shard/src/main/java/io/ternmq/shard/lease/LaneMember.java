@@ -3,9 +3,9 @@ package io.ternmq.shard.lease;
 /**
  * Identifies a consumer and its canary lane.
  *
- * @param lane at most {@link #LANE_CHARS_MAX} characters; empty for a base consumer, which receives messages without a
- *     lane and messages whose lane has no consumers
- * @param name unique within the group; ignored for a base consumer
+ * @param lane at most {@link #LANE_CHARS_MAX} characters; empty for a regular consumer. Regular consumers receive
+ *     messages that have no lane, and messages whose lane has no consumers
+ * @param name unique within the group; ignored for a regular consumer
  */
 public record LaneMember(String lane, String name) {
     public static final LaneMember BASE = new LaneMember("", "");

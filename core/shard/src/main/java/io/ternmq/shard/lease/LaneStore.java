@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Persists the active canary lanes within a second of a change, as one setting per lane. This gives the lanes'
- * consumers time to reconnect after a restart. Shard thread only.
+ * Persists the active canary lanes within a second of a change, as one setting per lane. After a restart the lanes are
+ * restored, so that their messages wait while their consumers reconnect. Shard thread only.
  */
 final class LaneStore {
     private static final String NAMESPACE = "TERN_LANES";

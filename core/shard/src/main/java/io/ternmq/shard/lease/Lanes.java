@@ -43,7 +43,10 @@ final class Lanes {
         return deadlines;
     }
 
-    /** Returns whether the group has active lanes on the topic; for a retry topic, on any topic. */
+    /**
+     * Returns whether the group has active canary lanes on the topic. If the topic is a retry topic, the group's lanes
+     * on all topics count.
+     */
     boolean isUsed(String group, String topic) {
         if (groups.isEmpty()) {
             return false;

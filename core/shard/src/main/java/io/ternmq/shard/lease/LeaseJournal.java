@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Tracks what is persisted about a group's leases in one queue, and what has changed since. Shard thread only.
  *
  * <p>The <em>mark</em> is a persisted offset up to which messages may be delivered without writing a record. After a
- * crash, every message from the first offset not recorded as delivered up to the mark counts as delivered. Those
- * messages stay invisible for the longest lease duration used recently.
+ * crash, all messages between the last recorded delivery and the mark count as delivered. Those messages stay invisible
+ * for the longest lease duration used recently.
  *
  * <p>In a cluster, consumers keep running when the leader crashes. If the response that carried a message was lost
  * with the leader, that message would block its ordering key for a whole lease. A new lease is therefore
@@ -25,17 +25,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseJournal {
     /**
-     * How many offsets the delivery high-water mark is set ahead of the last delivery. One record thus covers this
-     * many deliveries.
+     * How many offsets are marked as possibly delivered ahead of the last actual delivery. One log record thus covers
+     * this many deliveries.
      */
     static final int MARK_AHEAD = 1_024;
     /**
-     * The longest lease that the delivery high-water mark covers. Longer leases are recorded individually, so that a
-     * crash does not hide the other messages below the mark for that long.
+     * Leases longer than this are recorded individually. After a crash, all unrecorded deliveries stay invisible for
+     * the longest unrecorded lease duration, so this value limits that delay.
      */
     static final long INVISIBLE_MS_MAX = 60_000;
 
-    /** How long a provisional lease lasts after a failover, so that its consumer can reconnect and acknowledge. */
+    /**
+     * How long a lease without a recorded deadline lasts after a failover, so that its consumer can reconnect and
+     * acknowledge.
+     */
     static final long FAILOVER_GRACE_MS = 2_000;
 
     static final long PROVISIONAL_MS = 500;
@@ -123,15 +126,15 @@ final class LeaseJournal {
             markOffset = queue.nextOffset(); // no recent deliveries, so a crash need not hide anything
         }
         deliveredSinceRecord = false;
-        // This record lists the earlier deliveries individually, so the duration need not cover them any longer.
+        // This record lists the earlier leases individually, so invisibleMs no longer has to cover them.
         invisibleMs = longestSinceRecordMs;
         longestSinceRecordMs = 0;
         return changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
     }
 
     /**
-     * @param persistedNextOffset the next offset as last persisted. A partial record must repeat it, because only a
-     *     record that covers all in-flight messages before the next offset may advance that offset
+     * @param persistedNextOffset the first undelivered offset, as last persisted. A partial record must not advance
+     *     this offset, because in-flight messages that it omits would then count as acknowledged
      */
     LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
         return changes(

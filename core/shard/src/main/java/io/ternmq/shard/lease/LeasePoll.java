@@ -26,7 +26,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
      * @param ordered whether messages with the same ordering key are delivered in order, one batch at a time
      * @param withRetries whether to also receive from the group's retry topic, regardless of the original topic
      * @param deadlineMs the long-poll deadline in epoch milliseconds; 0 not to wait
-     * @param member the consumer's lane, or {@link LaneMember#BASE}
+     * @param member the consumer's canary lane, or {@link LaneMember#BASE} for a regular consumer
      */
     public record Request(
             String group,
@@ -109,12 +109,12 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return request.member.isBase() && (request.queueId == ANY_QUEUE || request.queueId == queueId);
     }
 
-    /** Returns whether the member has since left its lane. */
+    /** Returns whether the consumer has left its canary lane since it made this request. */
     final boolean hasLeft() {
         return membership != null && membership.hasLeft();
     }
 
-    /** Records whether the last search examined everything. */
+    /** Records whether the last search for messages was complete, or stopped at a limit. */
     final void searched(boolean all) {
         searchIncomplete = !all;
     }

@@ -173,7 +173,8 @@ final class LeasePolls {
         topic.waiting().add(wait);
         decision.postpone(wait);
         if (hasUncommittedAppends || wait.isSearchIncomplete()) {
-            topic.signal(); // check again: this iteration's appends become visible only after it ends
+            // Search again later: messages appended in this iteration are not readable until it ends.
+            topic.signal();
         }
     }
 

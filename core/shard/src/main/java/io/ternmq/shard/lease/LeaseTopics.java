@@ -42,7 +42,10 @@ final class LeaseTopics {
     /** The estimated heap size of one group's lease state in one queue, excluding in-flight messages. */
     private static final int QUEUE_BYTES = 900;
 
-    /** Memory that new queues must leave free, so that active groups can still receive messages. */
+    /**
+     * The memory that must remain free when a group starts to lease more queues, so that active groups can still
+     * receive messages.
+     */
     private static final int IN_FLIGHT_RESERVE_BYTES = 256 * InFlightLimit.MESSAGE_BYTES;
 
     private final Leases leases;
@@ -175,7 +178,7 @@ final class LeaseTopics {
         return log.queues().copy(queueNo, 0, 1, entry) == 0 || recent.test(entry.position(0));
     }
 
-    /** Sets the test of whether a log position is recent. By default, all are. */
+    /** Sets the predicate that tests whether a log position is recent. By default, every position is recent. */
     void setRecencyTest(LongPredicate newRecent) {
         recent = newRecent;
     }
@@ -213,7 +216,10 @@ final class LeaseTopics {
         claims.sweep(nowMs);
     }
 
-    /** Ends the leases of deleted messages at once, because they may block ordering keys or fill the queue's limit. */
+    /**
+     * Immediately ends the leases of deleted messages. Such leases could block their ordering keys, and they count
+     * against the queue's in-flight limit.
+     */
     void trimmed(QueuesTrimmed trimmed, ShardState state) {
         Topic topic = Objects.requireNonNull(state.topics().get(trimmed.topic()));
         for (QueuesTrimmed.First first : trimmed.queues()) {
@@ -225,7 +231,7 @@ final class LeaseTopics {
     }
 
     /**
-     * Evicts a queue's lease state if the committed offset alone describes it, unless a request is waiting on the
+     * Evicts a queue's lease state if it can be rebuilt from the committed offset and no request is waiting on the
      * queue.
      */
     void dropIfIdle(QueueLeases queue, long nowMs) {
@@ -241,7 +247,7 @@ final class LeaseTopics {
         return claims.getOrAdd(queue.topic().group(), queue.topic().name(), queue.queueId());
     }
 
-    /** Returns whether any request waits on the topic. A group's waiting requests all wait on its retry topic too. */
+    /** Returns whether any request waits on the topic. For a retry topic, every waiting request of the group counts. */
     private boolean isWaitedFor(TopicLeases topic) {
         return !topic.waiting().isEmpty()
                 || (Names.isRetryTopic(topic.name())
@@ -278,7 +284,10 @@ final class LeaseTopics {
         }
     }
 
-    /** Applies a control record, and returns the waiting requests whose topic or group state it deleted. */
+    /**
+     * Applies a control record. If the record deletes a topic or a group's state, returns the requests that were
+     * waiting on it.
+     */
     List<LeasePoll> applied(ControlRecord record) {
         if (record instanceof LeasesForgotten forgotten) {
             QueueLeases queue = get(new QueueRef(forgotten.group(), forgotten.topic(), forgotten.queueId()));
@@ -338,8 +347,8 @@ final class LeaseTopics {
     }
 
     /**
-     * Applies the action to each lease of the handle. Returns {@link LeaseStatus#DONE} if all matched or were already
-     * acknowledged, otherwise a failure status.
+     * Applies the action to each lease of the handle. Returns {@link LeaseStatus#DONE} if each message is still leased
+     * under this handle or was already acknowledged. Otherwise returns a failure status.
      */
     LeaseStatus forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, MessageLease> action) {
         QueueLeases queue = get(handle.queue());

@@ -37,7 +37,10 @@ public final class Leases {
     /** Idle queues are evicted at this interval. */
     private static final long SWEEP_INTERVAL_MS = 60_000;
 
-    /** The maximum in-flight messages examined for a listing, which blocks the shard. */
+    /**
+     * The maximum number of in-flight messages examined for one listing. It is limited because a listing blocks the
+     * shard thread.
+     */
     private static final int LISTED_MAX = 20_000;
 
     private final ShardState state;
@@ -56,7 +59,7 @@ public final class Leases {
     private long sweepMs;
 
     /**
-     * Starts empty until {@link #begin}.
+     * Creates an instance without leases; {@link #begin} restores the persisted ones.
      *
      * @param inFlightMax the in-flight message limit across all groups
      * @param isReplicated whether another node takes over after a crash while consumers keep running; see
@@ -85,8 +88,8 @@ public final class Leases {
     // ---------------------------------------------------------------- any thread
 
     /**
-     * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
-     * if its first message is recent.
+     * Sets the predicate that tests whether a log position is recent. If a queue's first message is recent, a new group
+     * starts at that message even if it asked for the latest offset.
      */
     public void setRecencyTest(LongPredicate recent) {
         topics.setRecencyTest(recent);
@@ -198,8 +201,8 @@ public final class Leases {
     }
 
     /**
-     * Redelivers immediately the messages held when the shard shut down or crashed, for use when their consumers are
-     * known to be gone.
+     * Immediately redelivers the messages that were leased when the shard shut down or crashed. Use this only if their
+     * consumers are known to be gone.
      *
      * @param outcome always receives true
      */
@@ -211,8 +214,8 @@ public final class Leases {
     }
 
     /**
-     * Stops delivery until the next start. Call before closing connections: a response lost with its connection would
-     * hide its messages for a whole lease.
+     * Stops delivery until the next start. Call this before closing connections. If a response were lost on a closing
+     * connection, its messages would stay invisible until their leases expire.
      */
     public Command stopDelivery(Outcome<Boolean> outcome) {
         return StateCommand.read(outcome, d -> {

@@ -23,8 +23,8 @@ final class MessageLease implements Deadlines.Timed {
         /** Waiting for an earlier message with the same ordering key. */
         BLOCKED,
         /**
-         * Acknowledged before an earlier message with the same ordering key; closed or redelivered together with that
-         * message.
+         * Acknowledged, but an earlier message with the same ordering key is not. This message will be closed or
+         * redelivered together with the earlier one.
          */
         ACKNOWLEDGED,
         /** Out of retries; to be dead-lettered. */
@@ -81,7 +81,7 @@ final class MessageLease implements Deadlines.Timed {
         return attempts;
     }
 
-    /** Returns the retry limit requested by consumers, which applies if it exceeds the group's. */
+    /** Returns the retry limit requested by consumers. It applies only if it is higher than the group's limit. */
     int retryMax() {
         return retryMax;
     }
@@ -238,7 +238,8 @@ final class MessageLease implements Deadlines.Timed {
     }
 
     /**
-     * Returns whether the lease is in the ready list, even if its state has since changed. It is listed at most once.
+     * Returns whether the lease is in the list of deliverable messages. A lease may stay listed after its state has
+     * changed, but is never listed twice.
      */
     boolean isInReadyList() {
         return inReadyList;
@@ -268,7 +269,7 @@ final class MessageLease implements Deadlines.Timed {
         return InFlightMessage.held(offset, attempts, renewal == null ? deadlineMs : deadlineMs + RENEWAL_PERSIST_MS);
     }
 
-    /** Returns a provisional entry without a deadline; a {@link #toRecord} must follow. */
+    /** Returns an entry for the log that has no deadline. The deadline must be written later with {@link #toRecord}. */
     InFlightMessage toProvisionalRecord() {
         persisted = true;
         deadlinePersisted = false;
@@ -289,8 +290,8 @@ final class MessageLease implements Deadlines.Timed {
     }
 
     /**
-     * Renews the lease automatically while its consumer is connected, until it is redelivered or its deadline is
-     * changed.
+     * Renews the lease automatically while its consumer is connected. Renewal stops when the message is redelivered or
+     * the deadline is changed explicitly.
      */
     void keepAlive(Renewal newRenewal, long nowMs) {
         renewal = newRenewal;

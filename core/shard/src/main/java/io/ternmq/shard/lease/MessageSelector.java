@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread only.
  */
 final class MessageSelector {
-    /** The retry topic is served first on every n-th request, and otherwise fills the remaining capacity. */
+    /** Every n-th request reads the retry topic first. The other requests read it last, to fill up the batch. */
     private static final int RETRIES_FIRST_INTERVAL = 5;
 
     private static final int ENTRY_BATCH_SIZE = 256;

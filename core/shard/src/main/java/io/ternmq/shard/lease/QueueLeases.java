@@ -112,7 +112,7 @@ final class QueueLeases implements LeasedQueue {
         return new AcknowledgedOffsets(nextOffset, unacknowledged);
     }
 
-    /** Also closes the in-flight messages before the offset. */
+    /** Treats all messages before the offset as acknowledged, including those in flight. */
     @Override
     public void advanceTo(long offset) {
         open.all().stream()
@@ -259,7 +259,10 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Acknowledges the handle's messages that are in a range, and returns whether all of them were. */
+    /**
+     * Acknowledges those messages of the handle that are in a {@link LeaseRange}. Returns whether that covered all
+     * messages of the handle.
+     */
     boolean acknowledgeRanged(LeaseHandle handle) {
         int count = open.removeRanged(handle.offsets(), handle.popTimeMs());
         if (count > 0) {
@@ -277,7 +280,7 @@ final class QueueLeases implements LeasedQueue {
         markDirty();
     }
 
-    /** Closes a lease and unblocks its successors. */
+    /** Closes a lease and unblocks later messages with the same ordering key. */
     void close(MessageLease messageLease) {
         MessageLease next = closeOne(messageLease);
         while (next != null && next.state() == MessageLease.State.ACKNOWLEDGED) {
@@ -288,7 +291,10 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Returns the new head of the ordering key's chain if the lease was the head, otherwise null. */
+    /**
+     * Closes one lease. If it was the first lease of its ordering key, returns the next lease of that key; otherwise
+     * null.
+     */
     private @Nullable MessageLease closeOne(MessageLease messageLease) {
         messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines());
         if (open.remove(messageLease)) {
@@ -338,8 +344,8 @@ final class QueueLeases implements LeasedQueue {
 
     /**
      * Reserves a message for the consumers of another topic. If too many messages are already reserved, the message is
-     * requeued to the retry topic with a delay instead. If in that case the other topic has no consumers, the message
-     * is dead-lettered.
+     * requeued to the retry topic with a delay instead. If too many are reserved and the other topic also has no
+     * consumers, the message is dead-lettered.
      */
     void reserveForTopic(MessageLease messageLease, String toTopic, long nowMs) {
         if (!audiences.isReservedFull()) {
@@ -367,8 +373,8 @@ final class QueueLeases implements LeasedQueue {
 
     /**
      * Returns whether a message waiting for a retry stays in this queue to keep its priority. In the retry topic it
-     * would queue behind messages of lower priority. Messages stay only up to half the in-flight limit, because more
-     * would block new messages.
+     * would queue behind messages of lower priority. Messages stay only while at most half of the in-flight limit is
+     * used, so that they do not block new messages.
      */
     private boolean keepsPriority() {
         return topic.isPrioritized() && open.size() <= IN_FLIGHT_MAX / 2;
@@ -391,7 +397,10 @@ final class QueueLeases implements LeasedQueue {
         topic.failed(messageLease);
     }
 
-    /** Makes a message deliverable, or blocked if it is not the first of its ordering key. */
+    /**
+     * Makes a message deliverable. If an earlier message with the same ordering key is in flight, marks the message as
+     * blocked instead.
+     */
     void makeReady(MessageLease messageLease) {
         if (chains != null && !chains.isFirst(messageLease)) {
             messageLease.moveTo(MessageLease.State.BLOCKED, topic.deadlines());
@@ -468,7 +477,10 @@ final class QueueLeases implements LeasedQueue {
         return journal.toRecord(open.all(), nowMs);
     }
 
-    /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #toRecord}. */
+    /**
+     * Returns a record of the given leases and of all closed leases. Other changes are left for the next
+     * {@link #toRecord}.
+     */
     LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
         return journal.toPartialRecord(leases, persistedNextOffset);
     }

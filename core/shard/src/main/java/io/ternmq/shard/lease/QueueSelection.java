@@ -22,7 +22,10 @@ final class QueueSelection {
         this.audiences = audiences;
     }
 
-    /** Selects ready messages: redeliveries, and messages waiting for this consumer's audience. */
+    /**
+     * Selects in-flight messages that this consumer may receive now: redeliveries, and messages that were set aside for
+     * consumers of its canary lane or topic.
+     */
     void chooseReady(DeliveryBatch batch, Search search) {
         if (usesLanes() && !audiences.readAll(search.routing())) {
             batch.markIncomplete();
@@ -99,8 +102,8 @@ final class QueueSelection {
             MessageLease messageLease = queue.open(entries.offset(i));
             batch.add(messageLease, entries.size(i));
             if (chains != null) {
-                // The message is delivered unordered, so its offset serves as an ordering key that no other message
-                // shares.
+                // This delivery is unordered. Use the offset as a unique ordering key, so that the message blocks no
+                // other.
                 chains.add(messageLease, messageLease.offset());
             }
         }
@@ -201,8 +204,8 @@ final class QueueSelection {
     }
 
     /**
-     * Reads some new messages and makes them ready for their audiences. Returns false if there were none or the
-     * in-flight limit is reached.
+     * Reads some new messages and makes each available to the consumers that may receive it. Returns false if there
+     * were no new messages or the in-flight limit is reached.
      */
     private boolean admit(Search search) {
         if (!queue.hasCapacity()) {

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * and the queue either has a delayed message or had a delivery within the lock time. Shard thread only.
  */
 final class ReaderAdmission {
-    /** A silent consumer is assumed to be processing a message for at most this long. */
+    /**
+     * A consumer that neither acknowledges nor extends a lease is assumed to be processing the message for at most this
+     * long.
+     */
     static final long HELD_MS_MAX = 300_000;
 
     private final LeaseTopics topics;
@@ -50,8 +53,9 @@ final class ReaderAdmission {
     }
 
     /**
-     * Returns whether lease consumers are requesting messages from the queue. Requests made before a member left the
-     * group are ignored, because they may have come from that member. The remaining members will request again.
+     * Returns whether lease consumers are requesting messages from the queue. When a member leaves the group, all
+     * earlier requests stop counting, because they may have come from that member. The remaining members will request
+     * again.
      */
     private boolean isRequested(QueueLeases queue, long nowMs) {
         TopicLeases topic = queue.topic();
@@ -60,7 +64,7 @@ final class ReaderAdmission {
                 || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.covers(queue.queueId()));
     }
 
-    /** Returns the requests that wait on the topic. A group's waiting requests all wait on its retry topic too. */
+    /** Returns the requests that wait on the topic. For a retry topic, these are all waiting requests of the group. */
     private Stream<LeasePoll> waiting(TopicLeases topic) {
         return Names.isRetryTopic(topic.name())
                 ? topics.waitedFor(topic.group()).flatMap(each -> each.waiting().stream())

@@ -31,7 +31,7 @@ final class ReadyMessages {
         }
     }
 
-    /** Appends a lease to its audience's list, unless it is already listed. */
+    /** Appends a lease to the list for the consumers that may receive it, unless it is already listed. */
     void add(MessageLease messageLease) {
         if (!messageLease.isInReadyList()) {
             messageLease.inReadyList(true);
@@ -54,13 +54,13 @@ final class ReadyMessages {
         return lists.size();
     }
 
-    /** Returns whether a message is ready for a matching audience. */
+    /** Returns whether a message is ready for the consumers that the predicate accepts. */
     boolean hasReady(Predicate<Audience> audience) {
         return next(audience) != null;
     }
 
     /**
-     * Removes messages of matching audiences, lowest offset first.
+     * Removes the messages that are ready for the consumers that {@code audience} accepts, lowest offset first.
      *
      * @param wanted accepts a message; false stops the iteration and leaves that message in place
      */
@@ -76,7 +76,7 @@ final class ReadyMessages {
         }
     }
 
-    /** Removes and returns the next message of a matching audience, or null. */
+    /** Removes and returns the next message that is ready for the consumers that the predicate accepts, or null. */
     @Nullable
     MessageLease poll(Predicate<Audience> audience) {
         ReadyList list = next(audience);

@@ -34,7 +34,10 @@ final class ReceiveAttemptCache {
         evict(nowMs);
     }
 
-    /** Releases the attempt's leases that are unchanged since delivery, without counting that delivery. */
+    /**
+     * Releases the leases of a receive attempt that have not changed since delivery. That delivery does not count
+     * towards the retry limit.
+     */
     void release(Attempt attempt, long nowMs) {
         Delivered delivered = remove(attempt);
         if (delivered == null || isExpired(delivered, nowMs)) {

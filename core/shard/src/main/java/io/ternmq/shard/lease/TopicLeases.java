@@ -115,8 +115,8 @@ final class TopicLeases {
     }
 
     /**
-     * Returns whether this request is served highest priority first. Such requests are spread evenly among all
-     * requests.
+     * Returns whether this request should read the queues in priority order rather than round-robin. Such requests are
+     * spread evenly among all requests.
      *
      * @param factor the percentage of requests to serve that way
      */

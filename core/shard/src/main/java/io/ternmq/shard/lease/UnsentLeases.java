@@ -39,7 +39,7 @@ public final class UnsentLeases {
         }
     }
 
-    /** Immediately releases the messages that were to be sent. */
+    /** Immediately releases the messages that were selected for the response, when that response cannot be sent. */
     public void releaseSent(DeliveryPlan deliveryPlan) {
         release(deliveryPlan.leased(), deliveryPlan.sent());
     }

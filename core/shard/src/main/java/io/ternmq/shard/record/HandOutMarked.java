@@ -1,8 +1,8 @@
 package io.ternmq.shard.record;
 
 /**
- * Sets the delivery high-water mark of a leased queue: the offset up to which messages may have been delivered. After
- * a crash, messages below that offset are assumed to be in flight, unless a later record covers them.
+ * Sets the delivery high-water mark of a leased queue: the offset up to which messages may have been delivered. After a
+ * crash, messages below that offset are assumed to be in flight, unless a later record gives their actual state.
  *
  * @param handedOut the new mark, plus the leases that are recorded individually, such as redeliveries. Its
  *     {@code nextOffset} is used only if the queue has no lease state yet

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timers of the second at the timer cursor were delivered in order, up to and including the given timer. The
- * delivered messages are in the same log entry as this record.
+ * Records how far delivery has got within the timing wheel's current second: all timers up to and including the given
+ * one were delivered. The delivered messages are in the same log entry as this record.
  *
  * @param dueMs the last delivered timer's due time, in epoch milliseconds
  * @param offset the last delivered timer's offset in the timer queue for that second

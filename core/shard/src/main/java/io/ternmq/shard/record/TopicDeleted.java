@@ -1,8 +1,8 @@
 package io.ternmq.shard.record;
 
 /**
- * Deletes a topic with its messages and consumer offsets. The record lists the topic's queues because replay may start
- * from a state in which the topic is already gone while the queue index still holds blocks of those queues.
+ * Deletes a topic with its messages and consumer offsets. The record lists the topic's queues so that replay can free
+ * their index blocks, even if the topic is already gone from the restored state.
  */
 @SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
 public record TopicDeleted(String topic, int[] queueNos) implements ControlRecord {

@@ -33,16 +33,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes expired messages by advancing the first offsets of their queues. While it is active it does so for all
- * topics, because segments are then no longer deleted by age. Shard thread only, except {@link #survey}.
+ * Deletes expired messages by advancing the first offsets of their queues. While per-topic retention is active,
+ * segments are not deleted by age, so this class expires the messages of all topics. Shard thread only, except
+ * {@link #survey}.
  */
 public final class Expiry {
-    /** The disk space that this class's records leave free, so that the log can still be trimmed. */
+    /**
+     * This class writes a record only if this much disk space remains free afterwards, so that the log can still be
+     * trimmed.
+     */
     static final long SPARE_BYTES = 4_096;
 
     /**
-     * A setting that exists while this class is active. Its value is {@value #OPEN}, or the position that the log start
-     * must reach before this class becomes inactive.
+     * A setting that exists while per-topic retention is active. Its value is either {@value #OPEN} or a log position.
+     * Per-topic retention ends once the log has been trimmed to that position.
      */
     private static final SettingKey UNTIL = new SettingKey(SettingKey.RETENTION, "until");
 
@@ -90,9 +94,8 @@ public final class Expiry {
             long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
 
     /**
-     * A pending query, made before a survey, that asks the other shards for their consumer groups. The local offsets
-     * are read before the query. A group that starts in another shard in the meantime therefore misses only messages
-     * that were consumed before it started.
+     * A pending query for the consumer groups of the other shards. The local offsets are read before the query is sent.
+     * If a group starts in another shard after the query, it misses only messages that were consumed before it started.
      */
     private record PeerCheck(Map<Topic, long[]> consumed, CompletableFuture<Set<String>> heldTopics, long deadlineMs) {}
 
@@ -116,8 +119,8 @@ public final class Expiry {
     }
 
     /**
-     * Returns whether per-topic retention is active. It is while segments may hold purged messages, or messages that
-     * must outlive their segment.
+     * Returns whether per-topic retention is active. It stays active as long as segments may hold purged messages, or
+     * messages that must outlive their segment.
      */
     public boolean isActive() {
         return state.topics().hasOwnRetention() || state.settings().get(UNTIL) != null;
@@ -163,8 +166,8 @@ public final class Expiry {
     }
 
     /**
-     * Lowers first offsets that are beyond the ends of their queues, where they would hide new messages. That happens
-     * only if a queue's last messages were lost to corruption. Call before any message is appended.
+     * Lowers a queue's first offset if it is beyond the end of the queue, because it would hide new messages. This
+     * happens only if the queue's last messages were lost to corruption. Call before any message is appended.
      */
     public void repair(Consumer<Command> executor) {
         List<QueuesTrimmed> repairs = new ArrayList<>();
@@ -268,9 +271,8 @@ public final class Expiry {
     }
 
     /**
-     * Returns the consumed offsets of the topics that have no additional group in other shards. Such a group would
-     * still need all messages of this shard. Returns nothing if a shard is unreachable, because it may have such a
-     * group.
+     * Returns the consumed offsets by topic. A topic is left out if another shard has a group for it that is unknown
+     * here, because that group still needs all messages of this shard. The result is empty if any shard is unreachable.
      */
     private Map<String, long[]> consumedEverywhere(PeerCheck check) {
         Map<String, long[]> consumed = new HashMap<>();
@@ -292,8 +294,8 @@ public final class Expiry {
     }
 
     /**
-     * Returns the limits for a survey. A topic without its own retention time keeps every message that it would keep if
-     * whole segments were deleted by age.
+     * Returns the retention limits for one pass over all queues. In a topic without its own retention time, a message
+     * expires no earlier than its segment would under the server's retention time.
      */
     private Survey.Rules rules(long nowMs, LogSettings.RetentionPolicy server) {
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
@@ -349,8 +351,8 @@ public final class Expiry {
     }
 
     /**
-     * Discards the tallies of topics that were changed, or whose groups' offsets were rewound, while the survey was
-     * running.
+     * Discards a topic's message counts if, while they were being computed, the topic was changed or a group's offset
+     * in it was rewound.
      */
     private void plan(Decision decision, List<QueuesTrimmed> records, Map<Integer, Long> compactBefore) {
         Map<String, long[]> consumed = consumed(decision);
@@ -368,7 +370,8 @@ public final class Expiry {
                     records.add(record);
                     trimmed.put(record.topic(), tally);
                 } else {
-                    // No disk space for the record. Drop the tally, so that the next survey counts this topic again.
+                    // There is no disk space for the record. Discard the topic's counts, so that the next pass
+                    // recomputes them.
                     tallies.remove(record.topic());
                 }
             }
@@ -406,8 +409,8 @@ public final class Expiry {
     }
 
     /**
-     * After the last topic drops its own retention, this class stays active until all data written so far has been
-     * trimmed.
+     * When the last topic loses its own retention settings, per-topic retention stays active until all data written so
+     * far has been trimmed.
      */
     private void updateActivity(Decision decision) {
         String until = state.settings().get(UNTIL);

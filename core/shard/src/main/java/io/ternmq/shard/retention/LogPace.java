@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the segments to delete while {@link Expiry} is active. The oldest segments are deleted if they hold little
- * retained data, or if the log is larger than twice the retained data plus one segment. One pass through the whole log
- * (a lap) then copies the retained data once and frees at least as much, so no more is copied than was written. Shard
- * thread only.
+ * retained data, or if the log is larger than twice the retained data plus one segment. At that size, one pass through
+ * the whole log (a lap) frees at least as many bytes as it copies. Copying therefore never writes more than clients
+ * did. Shard thread only.
  */
 public final class LogPace {
     /** No trim is due. */
@@ -36,14 +36,14 @@ public final class LogPace {
     private static final double GROWTH = 2;
 
     /**
-     * The allowed ratio of log size to retained data on a nearly full disk, or beyond the server's size limit. At this
-     * ratio, up to four times as much is copied.
+     * The allowed ratio of log size to retained data when the disk is nearly full or the log exceeds the server's size
+     * limit. At this ratio, up to four bytes are copied per byte freed.
      */
     private static final double GROWTH_UNDER_PRESSURE = 1.25;
 
     /**
-     * A trim is cheap if at most this share of its range must be copied. Even copies of small messages with many keys
-     * then take less space than the trim frees.
+     * A trim is cheap if at most this share of its range must be copied. Such a trim frees more space than the copies
+     * take, even for small messages with many keys.
      */
     private static final double CHEAP_SHARE = 0.2;
 
@@ -80,9 +80,9 @@ public final class LogPace {
     private long followerRecordMs = Long.MAX_VALUE;
 
     /**
-     * The bytes that the last pass through the log copied, but that the survey does not count: half messages, the
-     * latest message per key, and the log entry rows of messages with many keys. These bytes count as retained;
-     * otherwise a log full of them would be copied endlessly.
+     * The bytes that the last pass through the log copied in addition to the counted retained data. They come from half
+     * messages, the latest messages of compacted keys, and the overhead of messages with many keys. They are treated as
+     * retained, so that a log full of them is not copied endlessly.
      */
     private long uncountedBytes;
 
@@ -110,7 +110,10 @@ public final class LogPace {
         this.reserveBytes = settings.reserveBytes();
     }
 
-    /** Discards the scan and the results of earlier laps, because the retention of a topic has changed. */
+    /**
+     * Discards the scan and the results of earlier passes through the log, because the retention of a topic has
+     * changed.
+     */
     public void reset() {
         candidate = NONE;
         nextScanMs = 0;
@@ -183,8 +186,8 @@ public final class LogPace {
     }
 
     /**
-     * Starts a scan for the messages to copy before a trim. It skips the topics of timers and half messages, which are
-     * copied separately, and that of delayed messages, which block the trim while they are pending.
+     * Starts a scan for the messages to copy before a trim. The scan skips timers and half messages, which are copied
+     * separately. It also skips delay-level messages, which block the trim while they are pending.
      */
     private void scan(long position, Expiry.Totals totals) {
         int[] waiting = Stream.of(Names.TIMER_TOPIC, Names.SCHEDULE_TOPIC, Names.HALF_TOPIC)

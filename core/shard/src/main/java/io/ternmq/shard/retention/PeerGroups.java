@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Asks the other shards for groups that consume a topic there and have no offsets in this shard yet. */
 public interface PeerGroups {
-    /** For a shard that is the only one. */
+    /** For a server with a single shard: never finds other groups. */
     PeerGroups NONE = known -> CompletableFuture.completedFuture(Set.of());
 
     /**

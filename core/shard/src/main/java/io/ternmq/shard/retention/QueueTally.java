@@ -23,8 +23,8 @@ final class QueueTally {
     private long count;
     private long bytes;
     /**
-     * A lower bound of the store times of the messages from offset {@code first} on. While this time has not expired,
-     * no message has, so the log need not be read.
+     * A lower bound of the store times of the messages from offset {@code first} on. While this time is within the
+     * retention period, no message has expired, so the log need not be read.
      */
     private long oldestMs = UNKNOWN;
 
@@ -78,8 +78,8 @@ final class QueueTally {
     }
 
     /**
-     * Drops the next batch of messages from the tally: first those before the offset, then the oldest ones as long as
-     * at least {@code bytesMax} bytes remain.
+     * Removes the next batch of oldest messages from the count. A message is removed if it is before the offset, or if
+     * at least {@code bytesMax} bytes remain without it.
      *
      * @return whether no more are to be dropped
      */

@@ -9,8 +9,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * One pass over all queues that updates their tallies and removes the expired messages from them. It changes nothing
- * else. {@link #work} runs on the log's background thread; the shard thread may read the tallies once {@link #isDone}.
+ * One pass over all queues that updates each queue's tally, the count of its retained messages. Expired messages are
+ * subtracted from the tally, but not deleted. {@link #work} runs on the log's background thread; the shard thread may
+ * read the tallies once {@link #isDone}.
  */
 final class Survey {
     /**

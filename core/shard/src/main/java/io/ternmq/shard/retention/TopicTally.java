@@ -4,8 +4,8 @@ import io.ternmq.shard.catalog.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tallies of one version of a topic. Used only by the running {@link Survey}, or by the shard thread between
- * surveys.
+ * The retained message counts of a topic's queues, valid until the topic is changed. Used only by the running
+ * {@link Survey}, or by the shard thread between surveys.
  */
 final class TopicTally {
     /** What determines when a topic's messages are deleted. */

@@ -31,7 +31,8 @@ public final class SendBackCopier {
      * @param delayLevel negative to dead-letter immediately, 0 to use the group's policy
      * @param retryMax the retry limit; negative to use the group's
      * @param failure a one-line reason, or empty
-     * @param retries the retry count for a dead letter, because lease redeliveries are not counted in the record
+     * @param retries the minimum retry count to store in a dead letter. The record's own count may be too low, because
+     *     redelivering a leased message does not update its record
      */
     public record Options(int delayLevel, int retryMax, String failure, int retries) {
         /** Longer reasons are truncated. */
@@ -163,8 +164,8 @@ public final class SendBackCopier {
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (Names.isDeadLetterTopic(record.topic())) {
-            // The existing value applies to the group that dead-lettered the message. For the current group, the
-            // original topic is the dead-letter topic.
+            // Overwrite the original topic. The current group consumed this message from a dead-letter topic, so for
+            // this group that topic is the original one.
             properties.put(PropertyNames.RETRY_TOPIC, record.topic());
         } else {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());

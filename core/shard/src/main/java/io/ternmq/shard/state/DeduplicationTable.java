@@ -23,8 +23,8 @@ public final class DeduplicationTable {
     private static final int SLICES = 4;
 
     /**
-     * The heap size required for each tracked id. The id uses only about a tenth of this; the rest is left for other
-     * uses of the heap.
+     * One id may be tracked per this many bytes of heap. An id itself takes about 100 bytes, so the table uses at most
+     * about a tenth of the heap.
      */
     private static final int HEAP_BYTES_PER_ID = 1_024;
 

@@ -18,7 +18,7 @@ public final class HeapBytes {
     public static final int DEDUPLICATION_ID = 128;
     private static final int TOPIC = 350;
 
-    /** Wildcard subscription state per application topic, charged when the topic is created. */
+    /** The heap that wildcard subscriptions need per application topic. It is charged when the topic is created. */
     private static final int SUBSCRIBED_TOPIC = 350;
 
     private static final int PARTITION = 48;
@@ -33,7 +33,7 @@ public final class HeapBytes {
     private static final int SETTING = 200;
 
     /**
-     * The multiple of a setting's size that is charged. It covers the text on the heap, plus the growing buffer into
+     * A setting is charged at this multiple of its size. The charge covers the text on the heap, plus the buffer into
      * which a checkpoint writes all settings at once.
      */
     private static final int SETTING_COPIES = 4;

@@ -19,7 +19,9 @@ final class InFlightMessageMap {
     private static final int TIME_BITS = 48;
     private static final long TIME_MASK = (1L << TIME_BITS) - 1;
     private static final long TIME_MAX = TIME_MASK >>> 1;
-    /** Marks a missing value; as a lease deadline it would be over 4,000 years away. */
+    /**
+     * Marks a missing value. No real value collides with it, because it would mean a deadline over 4,000 years away.
+     */
     private static final long MISSING = 1L << (TIME_BITS - 1);
 
     private final Long2LongHashMap values = new Long2LongHashMap(MISSING);

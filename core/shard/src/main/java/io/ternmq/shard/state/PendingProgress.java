@@ -105,7 +105,7 @@ public final class PendingProgress {
         return topics;
     }
 
-    /** Passes each group with each topic on which it has offsets, once. */
+    /** Calls the action once for each (group, topic) pair that has offsets. */
     public void forEach(BiConsumer<String, String> action) {
         committed.forEach(action);
         pending.keySet().stream()
@@ -147,7 +147,7 @@ public final class PendingProgress {
 
     /**
      * Buffers a member's commit. The commit is ignored while the queue is leased, because acknowledgements then
-     * determine the offset. A stale commit, below what lease consumers had committed, is ignored too.
+     * determine the offset. A commit is also ignored if it is below the offset that lease consumers have reached.
      */
     public void report(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());

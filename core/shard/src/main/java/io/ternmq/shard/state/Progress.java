@@ -54,7 +54,7 @@ public final class Progress {
         return copy;
     }
 
-    /** Passes each group with each topic on which it has offsets. */
+    /** Calls the action for each (group, topic) pair that has offsets. */
     public void forEach(BiConsumer<String, String> action) {
         partitions.forEach(groups ->
                 groups.forEach((group, topics) -> topics.keySet().forEach(topic -> action.accept(group, topic))));
@@ -130,7 +130,10 @@ public final class Progress {
         }
     }
 
-    /** Returns whether it was the group's last topic, in which case the caller must remove the group. */
+    /**
+     * Removes a group's offsets in one topic. Returns true if the group has no topics left; the caller must then remove
+     * the group.
+     */
     private boolean remove(String group, Map<String, long[]> topics, String topic) {
         heapBytes -= heapBytes(topic, topics.remove(topic));
         if (topics.isEmpty()) {

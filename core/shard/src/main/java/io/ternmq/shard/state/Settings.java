@@ -48,8 +48,8 @@ public final class Settings {
     }
 
     /**
-     * Like {@link #problem}, for state that clients create. Reserves a tenth of the limits for users, schedules and
-     * other server state.
+     * Like {@link #problem}, for state that clients create. Clients may use only 90% of the limits; the rest is
+     * reserved for user accounts, schedules and other server state.
      */
     public @Nullable String clientStateProblem(SettingKey key, String value) {
         return problem(key, value, COUNT_MAX - COUNT_MAX / 10, BYTES_MAX - BYTES_MAX / 10);

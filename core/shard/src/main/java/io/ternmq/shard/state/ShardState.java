@@ -139,7 +139,7 @@ public final class ShardState {
                 + (long) HeapBytes.DEDUPLICATION_ID * deduplication.count();
     }
 
-    /** Drops expired deduplication ids, which cannot affect any command's result. */
+    /** Drops expired deduplication ids. Dropping them does not change the result of any command. */
     public void expireDeduplicationIds(long nowMs) {
         deduplication.expire(this::deduplicationMs, nowMs);
     }
@@ -203,8 +203,8 @@ public final class ShardState {
 
     private void apply(QueuesTrimmed trimmed) {
         Topic topic = topics.get(trimmed.topic());
-        // The topic or a queue may be missing, if the record that created it was lost to corruption that an operator
-        // accepted.
+        // The topic or a queue may be missing: its creation record may have been corrupt, and an operator may have
+        // accepted the loss.
         if (topic != null && trimmed.queues().stream().allMatch(queue -> topic.hasQueue(queue.queueId()))) {
             firstOffsets.apply(trimmed);
             trimmed.queues().forEach(queue -> effects.trimQueue(topic.queueNo(queue.queueId()), queue.offset()));
@@ -232,7 +232,7 @@ public final class ShardState {
     public void publish(Catalog catalog) {
         if (!changedTopics.isEmpty()) {
             SettingKey mapping = Partitioner.FIRST_UNIFIED_QUEUE;
-            // Publish this setting before the topics, because it determines their key mapping.
+            // Publish this setting before the topics, because it determines how message keys map to queues.
             if (changedSettings.remove(mapping)) {
                 catalog.publishSetting(mapping, settings.get(mapping));
             }

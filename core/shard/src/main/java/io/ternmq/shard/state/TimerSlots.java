@@ -9,8 +9,9 @@ package io.ternmq.shard.state;
  *   1       1,024 s        2,048   2,048 .. 4,095  until the end of the next 12 days
  *   2       12.1 days        512   4,096 .. 4,607  after that, up to 16 years
  * </pre>
- * Each level spans two slots of the next coarser level: the current one and the next. The next coarse slot is spilled
- * (cascaded) into finer slots while the hand crosses the current one, and the hand enters it only afterwards.
+ * Each level spans two slots of the next coarser level: the current one and the next. While the hand crosses the
+ * current coarse slot, the timers of the next coarse slot are spilled (cascaded) into finer slots. The hand enters that
+ * next slot only when this is complete.
  */
 public final class TimerSlots {
     /** The number of queues in the timer topic; fixed by the log format. */
@@ -41,7 +42,10 @@ public final class TimerSlots {
         return FIRST[level] + (int) (slot & (RING[level] - 1));
     }
 
-    /** Returns the level's first slot that lies too far ahead of the hand (the wheel's cursor) to have a queue yet. */
+    /**
+     * Returns the exclusive end of the slots that the level currently covers. {@code hand} is the second that the
+     * timing wheel is delivering.
+     */
     public static long windowEnd(int level, long hand) {
         if (level == LEVELS - 1) {
             return slotOf(level, hand) + RING[level];
@@ -50,8 +54,8 @@ public final class TimerSlots {
     }
 
     /**
-     * Returns whether the level can hold a timer due in the given second while the hand (the wheel's cursor) is at the
-     * given position.
+     * Returns whether the level currently covers the given due second. {@code hand} is the second that the timing wheel
+     * is delivering.
      */
     public static boolean holds(int level, long hand, long second) {
         long slot = slotOf(level, second);
@@ -84,8 +88,8 @@ public final class TimerSlots {
     }
 
     /**
-     * Returns the queue in level 1 or 2 whose timers must now be cascaded into finer slots. It belongs to the slot
-     * after the one that contains the hand (the wheel's cursor).
+     * Returns the queue in level 1 or 2 whose timers must now be cascaded into finer slots. This is the queue of the
+     * level's next slot, counted from {@code hand}, the second being delivered.
      */
     public static int spilling(int level, long hand) {
         return queueId(level, slotOf(level, hand) + 1);

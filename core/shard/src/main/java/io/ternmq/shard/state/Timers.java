@@ -38,7 +38,10 @@ public final class Timers {
         return hand;
     }
 
-    /** Returns the due time of the current second's last fired timer, or the start of the second if none has fired. */
+    /**
+     * Returns the due time of the last timer that fired in the current second. If none has fired, returns the start of
+     * that second.
+     */
     public long firedMs() {
         return firedMs;
     }
@@ -53,7 +56,10 @@ public final class Timers {
         return cursors[slot];
     }
 
-    /** Returns whether the timer was cancelled. Valid only until the slot's cursor passes it. */
+    /**
+     * Returns whether the timer was cancelled. The result is valid only for offsets at or after the slot's
+     * {@link #cursor}.
+     */
     public boolean isCancelled(int slot, long offset) {
         return cancelled.contains(slot, offset);
     }

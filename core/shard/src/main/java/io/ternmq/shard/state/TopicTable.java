@@ -67,7 +67,7 @@ public final class TopicTable {
                 .orElse(TopicRetention.UNLIMITED);
     }
 
-    /** Returns a counter that changes whenever a topic gains, changes or loses its own retention or its compaction. */
+    /** Returns a counter that changes whenever the retention or compaction settings of any topic change. */
     public long retentionVersion() {
         return retentionVersion;
     }
@@ -174,8 +174,8 @@ public final class TopicTable {
     }
 
     /**
-     * Makes sure that the queue numbers are never assigned again. This is done even for topics that were deleted
-     * later, because during replay the checkpointed topic state may be newer than the record being replayed.
+     * Makes sure that the queue numbers are never assigned again. Replay calls this even for a record that the
+     * checkpoint already includes, because the checkpoint does not list the queues of topics that were deleted since.
      */
     void reserveQueueNumbers(int[] queueNos) {
         for (int queueNo : queueNos) {

@@ -45,7 +45,7 @@ public final class LogTail {
     /** A queue and its first unread offset. */
     private static final class Queue {
         private final int number;
-        /** Whether a read includes moved messages. Messages moved by compaction are old state, not new traffic. */
+        /** Whether a read includes moved messages. Those that compaction has moved are not newly sent messages. */
         private final boolean followsMoves;
 
         private long next;

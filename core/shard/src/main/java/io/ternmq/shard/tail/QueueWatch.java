@@ -40,8 +40,8 @@ public final class QueueWatch implements AutoCloseable {
     }
 
     /**
-     * Returns a log position such that a following {@link #drain}, together with the earlier ones, reports all messages
-     * before it. 0 before the first commit.
+     * Returns the log position up to which messages have been recorded. After the next {@link #drain}, every message
+     * before this position has been reported. Returns 0 before the first commit.
      */
     public long position() {
         return position;

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 
 /**
  * Lists the timed and delay-level messages that are due next. Scans the timing wheel's slots from the current second
- * on, finest level first, until no remaining slot can hold a timer due before those already found. The scan restarts
- * if a coarse slot is cascaded into finer slots while it runs.
+ * on, finest level first. The scan stops when no remaining slot can hold an earlier timer than those already found. The
+ * scan restarts if a coarse slot is cascaded into finer slots while it runs.
  */
 public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
     public static final int COUNT_MAX = 1_000;
@@ -206,7 +206,7 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
         return isUnfired(timers, slot, entries, i) && !timers.isCancelled(slot, entries.offset(i));
     }
 
-    /** Returns whether the timer has not fired yet, even if it was cancelled. */
+    /** Returns whether the timer has not fired yet. Cancellation is ignored. */
     static boolean isUnfired(Timers timers, int slot, IndexEntries entries, int i) {
         boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
         long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Finds the next part of a scan over all timed and delay-level messages, from the index alone. Each step of the scan
- * covers one queue: first the timing wheel's slots from coarse to fine, then the delay levels. Timers move only to a
- * finer slot or to the end of their own, so the scan cannot miss one.
+ * Lists all timed and delay-level messages, one chunk per command, using only the index. Each step of the scan covers
+ * one queue: first the timing wheel's slots from coarse to fine, then the delay levels. Timers move only to a finer
+ * slot or to the end of their own, so the scan cannot miss one.
  */
 public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private static final int STEPS = TimerSlots.COUNT + DelayLevels.LEVEL_MAX;

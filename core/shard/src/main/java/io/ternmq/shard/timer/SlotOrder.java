@@ -36,13 +36,13 @@ final class SlotOrder {
     /** The greatest sort key in this pass; timers with greater keys are left for a later pass. */
     private long lastKey = Long.MAX_VALUE;
     /**
-     * No timer may fire until the scan reaches this offset, because earlier entries may have been uncommitted when the
-     * second began.
+     * The offset at which the slot's queue ended when the second began. No timer may fire until the scan reaches this
+     * offset, because an entry not yet scanned may be due earlier.
      */
     private long mustScanTo;
     /**
-     * The smallest sort key among the timers that were appended after the second began and are not yet committed, and
-     * the offset after the last of those timers.
+     * The smallest sort key among the uncommitted timers that were appended during the current second. The next field
+     * is the offset after the last of those timers.
      */
     private long appendedKey = Long.MAX_VALUE;
 
@@ -53,8 +53,8 @@ final class SlotOrder {
     }
 
     /**
-     * Catches up with the second that the timing wheel is delivering, with the slot's cursor, and with newly committed
-     * timers.
+     * Updates the sorted timers. Starts over if the current second or the slot's cursor has changed, and adds newly
+     * committed timers.
      */
     void refresh(Timers timers, int handQueueNo) {
         int slot = TimerSlots.queueId(0, timers.hand());
@@ -91,7 +91,7 @@ final class SlotOrder {
         lastKey = Long.MAX_VALUE;
     }
 
-    /** Registers a timer appended to the current slot. Timers that sort after it do not fire until it is committed. */
+    /** Registers a timer appended to the current slot. Until that timer is committed, no later timer fires. */
     void appended(int tagHash, long offset) {
         appendedKey = Math.min(appendedKey, key(TimerKey.millisOf(tagHash), offset));
         appendedTo = offset + 1;
@@ -107,7 +107,7 @@ final class SlotOrder {
         return scannedTo >= nextOffset;
     }
 
-    /** Returns whether there is a next timer that no uncommitted timer could precede. */
+    /** Returns whether the next timer is known. Returns false if an uncommitted timer might have to fire first. */
     boolean hasNext() {
         return begin < end && scannedTo >= mustScanTo && keys[begin] < appendedKey;
     }

@@ -33,8 +33,8 @@ public final class TimedDelivery implements Relocator {
     /** The command limit per iteration, so that client requests are not starved. */
     private static final int COMMANDS_MAX = 16;
     /**
-     * The lower command limit per iteration for cascading a coarse slot into finer slots, which has about 15 minutes
-     * to finish. The limit does not apply once the unfinished cascade keeps the wheel's cursor from advancing.
+     * The command limit per iteration for cascading a coarse slot into finer slots. It is low because a cascade has
+     * about 15 minutes to finish. The limit is lifted if the timing wheel has to wait for the cascade.
      */
     private static final int SPILLS_MAX = 4;
     /**
@@ -147,8 +147,8 @@ public final class TimedDelivery implements Relocator {
     }
 
     /**
-     * Follows the hand (the wheel's cursor), which other commands may also move. The slot that the hand has left is
-     * empty.
+     * Updates this object when the timing wheel has advanced to another second, which other commands may also cause.
+     * The slot of the previous second is then empty.
      */
     private void followHand() {
         if (watchedSlot != handSlot()) {
@@ -185,8 +185,8 @@ public final class TimedDelivery implements Relocator {
     }
 
     /**
-     * Returns the level's first occupied slot after the slot that contains the wheel's cursor and before {@code end},
-     * or {@link Long#MAX_VALUE} if there is none.
+     * Returns the level's first occupied slot after the current slot and before {@code end}, or {@link Long#MAX_VALUE}
+     * if there is none. The current slot is the one that contains the second {@code hand}.
      */
     private long nextBusySlot(int level, long hand, long end) {
         long slot = TimerSlots.slotOf(level, hand) + 1;
@@ -267,8 +267,8 @@ public final class TimedDelivery implements Relocator {
     }
 
     /**
-     * Returns the time used to order the timer at this offset of the current second's slot, or -1 if there is no such
-     * timer.
+     * Returns the time by which a timer is sorted within the current second, or -1 if the current slot has no timer at
+     * this offset.
      */
     long placedMs(long offset) {
         int count = log.queues().copy(queueNo(handSlot()), offset, 1, entries);

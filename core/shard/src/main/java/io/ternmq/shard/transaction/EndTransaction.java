@@ -62,7 +62,10 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
         return mayDecide != null && copy != null && !mayDecide.test(copy.topic());
     }
 
-    /** Checks a request for a transaction that is not pending against the recorded outcome. */
+    /**
+     * Handles a request for a transaction that is no longer pending, by comparing the request with the recorded
+     * outcome.
+     */
     private void checkDecided(HalfDecided.@Nullable Fate fate) {
         HalfDecided.Fate meant = switch (end.verdict()) {
             case COMMIT -> HalfDecided.Fate.COMMITTED;

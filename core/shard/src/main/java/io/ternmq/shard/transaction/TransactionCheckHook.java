@@ -2,7 +2,7 @@ package io.ternmq.shard.transaction;
 
 import io.ternmq.shard.record.HalfMessage;
 
-/** Sends transaction checks to producers, which respond, if at all, by ending the transaction. */
+/** Sends transaction checks to producers. A producer responds with an end-transaction request, or not at all. */
 @FunctionalInterface
 public interface TransactionCheckHook {
     /** Sends nothing. The check still counts, and the next follows after the interval. */

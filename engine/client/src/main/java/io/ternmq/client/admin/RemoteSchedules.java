@@ -27,8 +27,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Manages schedules with the request that every TernMQ release supports, which encodes a schedule as a string map. Only
- * the first broker by name gets the request: if every broker held a schedule, each would send its message.
+ * Manages schedules. It sends them as string maps, a format that every TernMQ release supports. Requests go only to the
+ * broker whose name sorts first, because a schedule stored on several brokers would send its message several times.
  */
 record RemoteSchedules(Brokers brokers, Connections connections, long timeoutMs) implements ScheduleAdmin {
 

@@ -159,7 +159,7 @@ final class AckCall extends Request implements RequestBatcher {
         } else if (seal().count() == 1) {
             fail(toException(description(), response));
         } else {
-            // A lease may still be valid even if others in the batch have expired.
+            // The batch failed, but some of its leases may still be valid. Send each acknowledgement separately.
             PendingAcks all = finish();
             for (int i = 0; i < all.count(); i++) {
                 new AckCall(context, serverConnection, all.handle(i), all.offset(i), all.listener(i), false).submit();

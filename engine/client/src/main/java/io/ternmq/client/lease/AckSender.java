@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sends one member's acknowledgements, as many as possible in each request. While the member's handlers are fast,
- * acknowledgements wait briefly so that they share a write with its next receive. Thread-safe.
+ * acknowledgements wait briefly so that they are written to the socket together with the member's next receive request.
+ * Thread-safe.
  */
 final class AckSender {
     /** The longest time that acknowledgements wait for the member's next receive request. */
@@ -18,7 +19,7 @@ final class AckSender {
 
     private final PopContext context;
 
-    /** By broker, the latest request, which further acknowledgements join until it is written. */
+    /** The latest request for each broker. Further acknowledgements are added to that request until it is written. */
     private final Map<String, AckCall> latest = new ConcurrentHashMap<>();
 
     private volatile boolean delays;
@@ -60,8 +61,8 @@ final class AckSender {
         if (earlier != null) {
             earlier.submit();
         }
-        // Read 'delays' after the put, so that a concurrent flush either finds this call or has already turned delays
-        // off.
+        // Read 'delays' only after the put. A concurrent flush then either finds this call in the map, or has already
+        // updated 'delays'.
         if (!delays || !call.mayBatch()) {
             call.submit();
             return;
@@ -69,7 +70,7 @@ final class AckSender {
         try {
             Runnable unused = context.connections().schedule(DELAY_MAX, call::submit);
         } catch (ClosedException closed) {
-            call.submit(); // the submit then fails the call
+            call.submit(); // fails the call, because the client is closed
         }
     }
 

@@ -24,7 +24,7 @@ public final class KnownServers {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Probes a broker and caches the result; a failed probe is repeated. */
+    /** Asks a broker whether it is TernMQ, and caches the result. After a failure, the next call asks again. */
     CompletableFuture<Boolean> isTern(ServerConnection connection) {
         CompletableFuture<Boolean> known = areTern.get(connection.address());
         if (known != null && !known.isCompletedExceptionally()) {
@@ -54,7 +54,9 @@ public final class KnownServers {
         }
     }
 
-    /** Returns whether at least one broker has responded to its probe, and all that have are TernMQ. */
+    /**
+     * Returns whether all brokers that have responded to a probe are TernMQ. Returns false if none has responded yet.
+     */
     boolean areAllTern() {
         List<Boolean> known = areTern.values().stream()
                 .filter(probe -> probe.isDone() && !probe.isCompletedExceptionally())

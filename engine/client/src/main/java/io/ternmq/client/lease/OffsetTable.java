@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a POP response field that holds a number per queue or per message. Entries have the form
- * {@code mark name number} and are separated by {@code ;}. The mark is a character that tells the topic from its retry
- * topics. The name is a queue id, or {@code qo‹queue›%‹offset›} for a single message.
+ * {@code mark name number} and are separated by {@code ;}. The mark is a character that says whether the entry is for
+ * the topic itself or for a retry topic. The name is a queue id, or {@code qo‹queue›%‹offset›} for a single message.
  */
 final class OffsetTable {
 

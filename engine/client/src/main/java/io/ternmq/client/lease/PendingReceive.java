@@ -118,8 +118,8 @@ final class PendingReceive {
         }
 
         /**
-         * @param isAwaited whether the receive still waits for this broker's result; false when polling again after a
-         *     failure, because the failure was already counted as the result
+         * @param isAwaited whether the receive still waits for this broker's result; false for a repeated poll, whose
+         *     failed predecessor already counted as this broker's result
          */
         void listen(String broker, boolean isAwaited) {
             Polls.Poll poll = topic.polls()

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The pending long polls of one topic. There is at most one poll per broker, which limits how many messages can arrive
- * that no receive is waiting for. Thread-safe.
+ * The pending long polls of one topic. There is at most one poll per broker. This limits the number of messages that
+ * can arrive while no receive call is waiting. Thread-safe.
  */
 final class Polls {
 

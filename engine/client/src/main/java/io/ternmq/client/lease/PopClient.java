@@ -75,7 +75,8 @@ public final class PopClient {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of " + context.group() + " has left"));
         }
-        // Send the pending acks. A large receive indicates fast handlers, so later acks then wait for the next flush.
+        // Send the pending acks. A request for many messages indicates fast handlers. In that case, hold back later
+        // acks until the next flush.
         acks.flush(request.countMax() > GroupMember.RECEIVE_MAX);
         if (closed) {
             acks.flush(false); // closed concurrently, so stop delaying acks

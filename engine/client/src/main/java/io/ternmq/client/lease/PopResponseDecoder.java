@@ -61,7 +61,10 @@ final class PopResponseDecoder {
         return new LeasedMessage(attempts.isEmpty() ? message : withAttempt(message, handle), deadline, handle);
     }
 
-    /** A dead letter reports its original topic, but is acknowledged on the topic that stores it. */
+    /**
+     * Chooses the topic on which to acknowledge. A dead letter shows its original topic to the application, but must be
+     * acknowledged on the dead-letter topic.
+     */
     private static PopHandle handle(StoredMessage message, ReceiptHandle receipt, boolean isShared) {
         String topic = receipt.mark() == ReceiptHandle.OF_TOPIC
                 ? Origin.topicOf(message)

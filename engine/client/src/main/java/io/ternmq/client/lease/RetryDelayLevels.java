@@ -17,8 +17,8 @@ public final class RetryDelayLevels {
     }
 
     /**
-     * Returns the lowest level that is at least this delay, or the highest level; -1 (dead-letter) for a negative
-     * delay.
+     * Returns the lowest level whose delay is at least the given delay, or the highest level if there is none. For a
+     * negative delay, returns -1, which means dead-letter.
      */
     static int of(Duration delay) {
         if (delay.isNegative()) {

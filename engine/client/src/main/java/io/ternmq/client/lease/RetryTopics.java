@@ -2,14 +2,20 @@ package io.ternmq.client.lease;
 
 import io.ternmq.protocol.remoting.ReceiptHandle;
 
-/** The names of POP retry topics, which combine group and topic. Two broker generations use different separators. */
+/**
+ * The names of POP retry topics, which combine group and topic. Older and newer RocketMQ brokers use different
+ * separators.
+ */
 final class RetryTopics {
 
     private static final String PREFIX = "%RETRY%";
 
     private RetryTopics() {}
 
-    /** Returns the character by which a receipt handle tells an ordinary topic from the two kinds of retry topic. */
+    /**
+     * Returns the character that encodes the kind of topic in a receipt handle: an ordinary topic, or one of the two
+     * kinds of retry topic.
+     */
     static char markOf(String topic) {
         if (!topic.startsWith(PREFIX)) {
             return ReceiptHandle.OF_TOPIC;

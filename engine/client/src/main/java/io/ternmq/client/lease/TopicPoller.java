@@ -41,8 +41,8 @@ final class TopicPoller {
     private static final int ANY_QUEUE = -1;
 
     /**
-     * RocketMQ's init mode that starts a new group at the first offset. It is always sent: a member that is to start
-     * at another position commits that position before it polls.
+     * RocketMQ's init mode that starts a new group at the first offset. The client always sends this mode. To start
+     * elsewhere, a member commits its start offset before it polls.
      */
     private static final int FROM_FIRST = 0;
 

@@ -193,8 +193,8 @@ public final class ClientRegistration implements ConnectionListener {
         }
 
         /**
-         * Called when a member leaves while this client still has other members in the group. Unregisters only the
-         * member's canary lane, and only for the topics on which this client has no other member in that lane.
+         * Called when a member leaves while this client still has other members in the group. Leaves the member's
+         * canary lane on each topic, unless another local member uses the same lane on that topic.
          */
         private CompletableFuture<Void> leaveLane() {
             String lane = member.options().lane().orElse("");

@@ -52,8 +52,8 @@ final class JoinedGroup {
     }
 
     /**
-     * Returns the topics of the departed member that no remaining local member of the same canary lane subscribes to.
-     * Empty if the departed member had no lane.
+     * Returns the topics on which the departed member was the last local member in its canary lane. Empty if the member
+     * had no lane.
      */
     Set<String> lastInLane(Joined left) {
         Optional<String> lane = left.options().lane();

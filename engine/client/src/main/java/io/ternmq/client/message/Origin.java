@@ -29,8 +29,8 @@ public record Origin(
     }
 
     /**
-     * Returns the receipt handle that a broker wrote into a retried message's record, or null. Such a record never has
-     * the short form.
+     * Returns the receipt handle that a broker wrote into a retried message's record, or null. A retried message is
+     * never sent as a compact record.
      */
     public static @Nullable String receiptHandleOf(StoredMessage message) {
         String value = null;

@@ -21,7 +21,10 @@ final class FollowerChoice {
 
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The maximum size of a table. A full table is cleared, so each reader's next pull goes to the leader. */
+    /**
+     * The maximum number of entries in each map. A full map is cleared, which at worst sends each reader's next pull to
+     * the leader.
+     */
     private static final int ENTRIES_MAX = 16_384;
 
     private final NanoClock clock;

@@ -46,8 +46,8 @@ public final class RouteCache {
     private static final long FAILOVER_REFRESH_MS = 200;
 
     /**
-     * The maximum number of route lookups that one attempt to use an unreachable broker triggers. They span enough
-     * time for a leader election.
+     * The maximum number of route lookups after a broker is found unreachable. Together, the lookups last long enough
+     * for a leader election.
      */
     private static final int RELOCATIONS_MAX = 10;
 
@@ -205,7 +205,7 @@ public final class RouteCache {
         lookups.remove(topic); // an in-flight lookup may be stale too
     }
 
-    /** Returns whether the cached route is that of a topic which the first send will auto-create. */
+    /** Returns whether the cached route is only a prediction, for a topic that the first send will auto-create. */
     public boolean isAssumed(String topic) {
         Entry entry = byTopic.get(topic);
         return entry != null && entry.route.assumed();
@@ -234,8 +234,8 @@ public final class RouteCache {
     }
 
     /**
-     * Follows a broker to another node after a leader election. Otherwise a client that only consumes or acknowledges
-     * would keep the dead address until the regular refresh.
+     * Looks up a broker's new address after a leader election. Without this lookup, a client that only consumes or
+     * acknowledges would keep the dead address until the regular refresh.
      */
     private void relocate(String broker, HostPort dead, int triesLeft) {
         String topic = topicOfBroker.get(broker);

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}. The small messages of
- * a long batch are encoded as they are added, while they are still in the sending thread's cache. Not thread-safe.
+ * Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}. In a long batch, small
+ * messages are encoded as soon as they are added, while they are still in the CPU cache. Not thread-safe.
  */
 final class BatchBodyWriter implements RequestWriter.Body {
 
     /**
-     * The number of messages at the start of a batch that are not copied into a chunk, because a short batch would
-     * leave most of the chunk unused.
+     * This many messages at the start of a batch are kept as objects instead of being encoded into a buffer. A short
+     * batch would leave most of that buffer unused.
      */
     private static final int UNPACKED_COUNT = 16;
 

@@ -13,12 +13,12 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Collects sends in one open batch per partition. A batch is submitted with its first message and stays open until the
- * event loop writes it. A lone message therefore leaves at once, and under load the loop works per batch, not per
- * message. Thread-safe.
+ * event loop writes it. A single message is therefore sent without delay, while under load many messages share one
+ * write. Thread-safe.
  */
 final class SendAccumulator {
 
-    /** The number of added messages after which the batches are written, even if they would otherwise be held back. */
+    /** After this many added messages, all open batches are written without further delay. */
     private static final int FLUSH_COUNT = 2_048;
 
     private static final int FLUSH_BYTES = 512 * 1024;
@@ -71,8 +71,8 @@ final class SendAccumulator {
     /** Submits a send that has a request of its own. Later messages of the partition cannot overtake it. */
     void submitAlone(ServerConnection connection, Partition partition, Request request) {
         connection.submit(request);
-        // Remove the open batch only after the submit. Before the submit, another thread could still open a batch that
-        // is queued ahead of the request.
+        // Submit first, then remove the open batch. In the reverse order, another thread could open a new batch ahead
+        // of this request, and later messages in that batch would overtake the request.
         synchronized (this) {
             open.remove(partition);
         }
