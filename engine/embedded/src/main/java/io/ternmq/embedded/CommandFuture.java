@@ -8,8 +8,8 @@ import io.ternmq.shard.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The result of a command as a future. It completes on the shard thread, so application callbacks must not be attached
- * to it directly; only code of this module may be.
+ * The result of a command as a future. It completes on the shard thread, so never attach application callbacks to it
+ * directly.
  */
 final class CommandFuture<T> extends CompletableFuture<T> implements Outcome<T>, Callback<T> {
 

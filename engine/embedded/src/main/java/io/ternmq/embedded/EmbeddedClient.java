@@ -62,8 +62,8 @@ final class EmbeddedClient implements Client {
     /**
      * Submits a command. An application thread blocks briefly while the shard is overloaded.
      *
-     * @throws ClosedException if the engine is closed. An engine thread gets false instead, so that it can still
-     *     complete the request that it is processing
+     * @throws ClosedException if the engine is closed. On an engine thread, this method returns false instead, so that
+     *     the thread can finish its current request
      */
     @Override
     public boolean submit(Command command) {

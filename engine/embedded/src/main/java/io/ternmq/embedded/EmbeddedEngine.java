@@ -64,7 +64,7 @@ final class EmbeddedEngine implements Engine {
     private final Executor callbacks;
 
     /**
-     * Runs continuations after a topic or group is created. Separate from the callback thread, because an application
+     * Runs continuations after a topic or group is created. The callback thread cannot run them, because an application
      * callback may block until a topic or group has been created.
      */
     private final CallbackThread creationThread = new CallbackThread("ternmq-create");
@@ -332,7 +332,7 @@ final class EmbeddedEngine implements Engine {
         }
     }
 
-    /** Closes in reverse order, continuing after failures. */
+    /** Closes the components in reverse order, and continues if one of them fails. */
     private void closeAll() {
         try (creationThread;
                 access;

@@ -11,7 +11,9 @@ import java.util.Map;
 /** The members of each group in this process. Thread-safe. */
 final class EmbeddedGroupMembers {
 
-    /** How long the admin interface lists a member: effectively forever, until the member leaves. */
+    /**
+     * How long the admin interface lists a member. In effect there is no timeout: a member is listed until it leaves.
+     */
     private static final long LISTED_MS = Long.MAX_VALUE / 2;
 
     private final Map<String, Map<EmbeddedMember, Runnable>> groups = new LinkedHashMap<>();

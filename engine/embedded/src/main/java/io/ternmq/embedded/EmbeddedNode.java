@@ -89,7 +89,7 @@ public final class EmbeddedNode {
      * other applications avoid the cost.
      *
      * @param metricsOfProcess creates the process metrics, given the directory whose disk they measure
-     * @return the data directory, or for a queue in memory a temporary directory that is deleted with it
+     * @return the data directory. For an in-memory queue, this is a temporary directory that is deleted on close
      */
     public synchronized Path monitor(Function<Path, Supplier<List<MetricsSnapshot.Family>>> metricsOfProcess) {
         LocalShard shard = running().shard();
@@ -134,7 +134,7 @@ public final class EmbeddedNode {
         return measured == null ? List.of() : measured.get();
     }
 
-    /** Unlike a server's schedules, these follow the queue's clock, which a test may advance. */
+    /** Opens the schedule service. Unlike on a server, it uses the queue's clock, which a test may advance. */
     private ScheduleService openSchedules(LocalShard shard) {
         var opened = ShardScheduleStore.service(
                 broker,

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The result of a send as a future. It completes on the shard thread, so application callbacks must not be attached to
- * it directly; only code of this module may be.
+ * The result of a send as a future. It completes on the shard thread, so never attach application callbacks to it
+ * directly.
  *
  * @param <T> a receipt, a list of receipts, or a half message
  */

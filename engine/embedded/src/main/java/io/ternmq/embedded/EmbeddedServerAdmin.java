@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the application's admin calls on the node's admin threads. On the application's own thread, an interrupt during
- * a read would close a file of the log.
+ * Runs the application's admin calls on the node's admin threads. Application threads are not used, because
+ * interrupting one during a read would close a log file.
  */
 final class EmbeddedServerAdmin extends SingleShardAdmin {
 

@@ -24,8 +24,8 @@ import java.util.TreeSet;
  * @param reserveBytes space reserved for the queue's internal records
  * @param checkpointBytes the bytes written between checkpoints; data before the last two checkpoints may be deleted
  * @param memoryBytes {@code memory}: the capacity of a {@code mem:} queue, 16 MiB to 1 TiB
- * @param transactionTimeout {@code transaction.timeout}: the delay before a prepared message's first transaction
- *     check, unless its transaction is still open, such as {@code 6s}
+ * @param transactionTimeout {@code transaction.timeout}: the delay before the first transaction check of a prepared
+ *     message, such as {@code 6s}. A transaction that is still open is not checked
  * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
  * @param backups {@code backup.destination}, {@code backup.interval}, {@code backup.keep} and {@code backup.rate}, as
  *     for a server
@@ -65,7 +65,7 @@ record EmbeddedSettings(
     private static final Duration DURATION_MIN = Duration.ofMillis(1);
     private static final Duration DURATION_MAX = Duration.ofMillis(Long.MAX_VALUE);
 
-    /** A segment and the reserve are each limited to the memory size divided by this value. */
+    /** Neither a segment nor the reserved space may exceed the memory size divided by this value. */
     private static final int MEMORY_PARTS = 8;
 
     private static final int CHECKPOINTS_PER_PART = 4;

@@ -59,7 +59,7 @@ final class EmbeddedShardAccess implements AutoCloseable {
     /**
      * Bounds a long poll in real time, so that it ends even if a manual clock stands still.
      *
-     * @param none the result with which {@code waiting} is completed in that case
+     * @param none the result for {@code waiting} if the time runs out
      */
     <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
         time.limit(waiting, none, wait);

@@ -22,7 +22,7 @@ public interface EmbeddedTime extends NanoClock {
     /**
      * Bounds a long poll in real time, so that it ends even if this clock stands still.
      *
-     * @param none the result to complete it with if no messages arrive
+     * @param none the result for {@code waiting} if no messages arrive in time
      */
     default <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {}
 
@@ -47,7 +47,7 @@ public interface EmbeddedTime extends NanoClock {
     /**
      * Registers the action to run after this clock is advanced.
      *
-     * @param wake makes the shard process everything that is due, and blocks until it has
+     * @param wake makes the shard process everything that is due, and blocks until the shard has finished
      */
     void attach(Runnable wake);
 

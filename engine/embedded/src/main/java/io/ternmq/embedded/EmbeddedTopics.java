@@ -29,7 +29,7 @@ final class EmbeddedTopics {
 
     /**
      * @param partitions the partition count of auto-created topics
-     * @param creationExecutor runs the continuations that follow the creation of a topic or group; they may be
+     * @param creationExecutor runs the continuations that follow the creation of a topic or group. They may be
      *     application code, which must not run on the shard thread
      */
     EmbeddedTopics(EmbeddedShardAccess access, int partitions, Executor creationExecutor) {

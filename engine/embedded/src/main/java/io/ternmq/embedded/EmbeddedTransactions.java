@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares and ends transactions, and calls the application's checker for those left pending by a crash. Thread-safe.
+ * Prepares and ends transactions, and calls the application's checker for transactions that a crash left pending.
+ * Thread-safe.
  */
 final class EmbeddedTransactions implements AutoCloseable {
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects messages for a future that the application waits on. Completing the future externally abandons the request.
+ * Collects messages for a future that the application waits on. If the caller completes the future itself, the request
+ * is abandoned.
  *
  * @param <S> the sink that receives records
  * @param <T> how the request ended

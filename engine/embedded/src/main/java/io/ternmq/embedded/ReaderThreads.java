@@ -90,8 +90,8 @@ final class ReaderThreads implements Readers {
     }
 
     /**
-     * Waits without a timeout for running reads, because the memory that they access is released right after this
-     * returns. Must not be called on a reader thread.
+     * Waits for running reads without a timeout, because the log's memory is released right after this method returns.
+     * Must not be called on a reader thread.
      */
     @Override
     public void close() {

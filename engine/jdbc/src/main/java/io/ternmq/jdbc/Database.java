@@ -104,9 +104,8 @@ record Database(
     }
 
     /**
-     * Requires READ COMMITTED as the default behind a connection pooler. The engine cannot set the level for its
-     * session, because the setting would stay on the server connection when the pooler gives that connection to other
-     * clients.
+     * Requires READ COMMITTED as the default behind a connection pooler. The engine must not set the isolation level
+     * itself, because the pooler would pass the changed connection on to other clients.
      */
     private static void requireReadCommitted(Connection connection, Dialect dialect) throws SQLException {
         String level = dialect.query(connection, "SHOW default_transaction_isolation", row -> row.getString(1))

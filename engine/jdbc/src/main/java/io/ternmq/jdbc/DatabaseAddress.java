@@ -34,10 +34,7 @@ sealed interface DatabaseAddress {
      */
     boolean checkPool(Connection held);
 
-    /**
-     * Returns whether a connection obtained on the calling thread could belong to a transaction that the application
-     * has open on that thread.
-     */
+    /** Returns whether a connection obtained on this thread might be part of the application's open transaction. */
     boolean mayBeInTransaction() throws SQLException;
 
     /** @throws IllegalArgumentException when the address and the options do not name exactly one database */
@@ -104,7 +101,10 @@ sealed interface DatabaseAddress {
             }
         }
 
-        /** Drivers quote a malformed URL, or a part of it, in the exception or in one of its causes. */
+        /**
+         * Removes the password from a failure. Drivers quote a malformed URL, or a part of it, in the exception or its
+         * causes.
+         */
         private SQLException withoutPassword(SQLException failure) {
             for (Throwable each = failure; each != null; each = each.getCause()) {
                 String message = String.valueOf(each.getMessage());

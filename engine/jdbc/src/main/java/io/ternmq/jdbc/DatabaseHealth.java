@@ -25,14 +25,14 @@ record DatabaseHealth(
         Session.Work<List<String>> idleConsumers) {
 
     /**
-     * A message that is overdue by this much is reported as late. Due messages normally reach the log within
+     * A delayed message is reported as late if it is overdue by this much. Due messages normally reach the log within
      * milliseconds.
      */
     private static final Duration LATE = Duration.ofMinutes(1);
 
     /**
-     * How long all log tables may be in use before this is reported. Truncating the oldest table may have to wait for
-     * a backup that is reading it.
+     * The health check reports a problem if no log table has been free for this long. Truncating the oldest table may
+     * have to wait for a backup that is reading it.
      */
     private static final Duration RETENTION_GRACE = Duration.ofHours(1);
 

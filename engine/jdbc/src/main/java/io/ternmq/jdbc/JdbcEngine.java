@@ -208,7 +208,7 @@ public final class JdbcEngine implements Engine {
         }
     }
 
-    /** Returns the same object each time, because it holds the running jobs. */
+    /** Returns the same admin object each time, because that object tracks the running jobs. */
     @Override
     public synchronized ServerAdmin serverAdmin() {
         if (serverAdmin == null) {
@@ -426,7 +426,10 @@ public final class JdbcEngine implements Engine {
         return health.check();
     }
 
-    /** Returns the partition that a send would actually go to. In a priority topic, it may differ from the selected one. */
+    /**
+     * Returns the partition that a send would actually go to. In a priority topic, the message's priority may override
+     * the selected partition.
+     */
     public Partition target(Partition selected, Message message) {
         return sends.target(selected, message).partition();
     }

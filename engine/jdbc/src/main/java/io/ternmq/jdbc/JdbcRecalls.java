@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Cancels delayed messages by deleting their rows. Thread-safe.
  *
- * @param session a session used only for recalls, because it can block: a transaction may lock a row between the
- *     probe and the delete
+ * @param session used only for recalls, because a recall can block. Another transaction may lock the row just before
+ *     the recall deletes it
  */
 record JdbcRecalls(
         Session session,
@@ -47,7 +47,7 @@ record JdbcRecalls(
     private static final int ATTEMPTS_MAX = 50;
 
     /**
-     * How far the estimate of the database's clock may shift between issuing a reserved handle and sending its
+     * The tolerated drift of the estimated database time, from issuing a recall handle in advance until sending the
      * message.
      */
     private static final long CLOCK_DRIFT_MS = 5_000;
@@ -55,7 +55,7 @@ record JdbcRecalls(
     private enum Row {
         ABSENT,
         PRESENT,
-        /** Inserted, deleted or being moved by an open transaction. */
+        /** An open transaction is inserting, deleting or moving the row. */
         LOCKED
     }
 
@@ -65,8 +65,8 @@ record JdbcRecalls(
     }
 
     /**
-     * Finds the row for a reserved handle, which was issued before the row existed. The query uses the index on the
-     * due time.
+     * Finds the message's row if the recall handle was issued before the send, and so lacks the row's key. The query
+     * uses the index on the due time.
      */
     private CompletableFuture<JdbcRecallHandle> locate(JdbcRecallHandle handle) {
         if (!handle.isReserved()) {
@@ -133,8 +133,7 @@ record JdbcRecalls(
 
     /**
      * Returns false if MySQL or MariaDB has no such row, so that the caller skips the delete. Under REPEATABLE READ,
-     * deleting a missing key makes InnoDB lock the gap around the key, which would block other senders until the
-     * caller commits.
+     * deleting a missing key takes an InnoDB gap lock. That lock would block other senders until the caller commits.
      */
     private boolean mayExist(JdbcRecallHandle handle) {
         return !dialect.isMySql() || probe(handle) != Row.ABSENT;
@@ -168,8 +167,8 @@ record JdbcRecalls(
     }
 
     /**
-     * Removes a recalled message's id from the deduplication window, so that it can be sent again. The topic must be
-     * cached.
+     * Removes a recalled message's id from the deduplication window, so that the id can be used again. The topic must
+     * be cached.
      */
     private void forgetId(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
         JdbcTopic cached = topics.cached(topic);

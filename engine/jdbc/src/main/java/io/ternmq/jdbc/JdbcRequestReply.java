@@ -72,8 +72,8 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     }
 
     /**
-     * Prepares to read responses. Completes with the number of this process's reply partition, once the offset to read
-     * from has been set.
+     * Prepares to read responses. Once the start offset is set, the future completes with the number of the reply
+     * partition that this process reads.
      */
     private CompletableFuture<Integer> ready() {
         return topics.getOrCreate(JdbcNames.REPLIES).thenCompose(topic -> {

@@ -30,8 +30,8 @@ final class JdbcRetention {
     private static final long LEASE_MS = 60_000;
 
     /**
-     * How long a process keeps deleting after it has acquired the lease. It stops well before the lease expires and
-     * another process can take over.
+     * How long a process keeps deleting after it has acquired the retention lease. It stops well before the lease
+     * expires and another process can take over.
      */
     private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
 
@@ -42,8 +42,8 @@ final class JdbcRetention {
     private static final long DEDUP_RETENTION_MS = Duration.ofHours(1).toMillis();
 
     /**
-     * The pause between cleanups is this multiple of the last cleanup's duration. Cleanups become slow during a
-     * long-running transaction, because scans must still visit the deleted rows.
+     * The pause after a cleanup is the cleanup's duration times this factor. Cleanups become slow during a long-running
+     * transaction, because scans must still visit the deleted rows.
      */
     private static final long CLEANUP_COST_FACTOR = 50;
 
@@ -81,8 +81,8 @@ final class JdbcRetention {
     /**
      * Applies retention unless another process holds the lease.
      *
-     * @param querying the session that tries to acquire the lease; it is always connected, which avoids opening a
-     *     connection when there is nothing to do
+     * @param querying the session that tries to acquire the lease. It is always connected, so no connection is opened
+     *     if there is nothing to do
      * @param background the session on whose thread this method is called
      */
     void enforce(Session querying, Session background) {
@@ -145,7 +145,8 @@ final class JdbcRetention {
             dialect.insertIfAbsent(connection, insert, newest.number(), newest.beganMs());
             logs.add(newest);
         }
-        // All old logs are checked, because a partition that was created during a rollover may still write to one.
+        // All old logs are checked, because a partition that was created during a rollover may still write to an old
+        // log.
         for (LogRow each : logs.subList(0, logs.size() - 1)) {
             dialect.rollOver(connection, each.number(), newest.number());
         }
@@ -194,7 +195,7 @@ final class JdbcRetention {
                 Dialect.ONCE_KEY,
                 "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
-        // the markers of redriven and rescheduled messages, which use pseudo group ids
+        // delete old markers of redriven and rescheduled messages; markers have a group id of 0 or less
         dialect.deleteUnlocked(
                 connection,
                 "tern_once",

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Chooses how a message is stored, by its delay, its transaction and its topic's attributes. Thread-safe. */
+/** Chooses how a message is stored, based on its delay, its transaction and its topic's attributes. Thread-safe. */
 record JdbcSends(
         JdbcTopics topics,
         Appender appender,

@@ -44,7 +44,7 @@ final class LogTable {
     }
 
     /**
-     * Returns false if rows remain for another call.
+     * Empties a log table, or a part of it. Returns false if rows remain to be deleted by another call.
      *
      * @param kept the ids of the partitions whose rows stay
      */

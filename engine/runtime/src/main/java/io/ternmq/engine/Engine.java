@@ -38,7 +38,7 @@ public interface Engine extends AutoCloseable {
         void cancel();
     }
 
-    /** See {@link Engine#schedule}. */
+    /** Schedules tasks, like {@link Engine#schedule}. */
     @FunctionalInterface
     interface Scheduler {
         Scheduled schedule(Duration delay, Runnable task);

@@ -90,8 +90,8 @@ public interface GroupMember extends AutoCloseable {
     }
 
     /**
-     * Dead-letters a message. The caller must extend the lease first, so that the lease cannot expire while the
-     * message is being moved to the dead-letter topic.
+     * Dead-letters a message. The caller must extend the lease first, so that the lease does not expire during the
+     * move.
      *
      * @param reason one line; empty if unknown
      */
@@ -107,9 +107,8 @@ public interface GroupMember extends AutoCloseable {
     CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason);
 
     /**
-     * Registers a listener that is called when an operator resets the group's offsets, so that a member that reads
-     * partitions can seek. An engine never calls the listener if it only leases messages, or if it looks up the
-     * offsets for each read.
+     * Registers a listener for offset resets by an operator, so that a member that reads by offset can seek. The
+     * listener is never called by an engine that only leases messages, or that looks up the offsets for each read.
      *
      * @param listener receives the new offsets on an engine thread; must not block
      */

@@ -16,8 +16,8 @@ public record ReadRequest(
 
     /**
      * The group used to browse messages without consuming them. It is RocketMQ's tools group, which exists on every
-     * broker. Browsing under an application's group would intercept notifications meant for that group's members, such
-     * as an offset reset, which RocketMQ sends only once.
+     * broker. Browsing under an application's group would intercept notifications meant for that group's members.
+     * RocketMQ sends a notification, such as an offset reset, only once.
      */
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 }

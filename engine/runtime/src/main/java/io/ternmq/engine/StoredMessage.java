@@ -24,7 +24,7 @@ public final class StoredMessage {
     private final Instant storedAt;
     private final Supplier<Details> decoder;
 
-    /** Not volatile: its fields are final, and threads that race decode equal values. */
+    /** Not volatile: the fields of Details are final, and racing threads would decode equal values. */
     private @Nullable Details details;
 
     /**

@@ -23,7 +23,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
 
     private static final int QUEUED_MAX = 16_384;
 
-    /** The count of completed callbacks is made visible to other threads once per this many callbacks. */
+    /** How many callbacks run between updates of the completed count that other threads read. */
     private static final int REPORT_EVERY = 256;
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();

@@ -82,7 +82,8 @@ public final class EngineMQ implements TernMQ {
     }
 
     /**
-     * Returns the engine below an instance, for tools that need more than the API. Its names are in the stored form.
+     * Returns the underlying engine, for tools that need more than the API. The engine uses the escaped form of topic
+     * and group names.
      *
      * @throws IllegalArgumentException if the instance was not opened by {@link TernMQ#open} or its builder
      */

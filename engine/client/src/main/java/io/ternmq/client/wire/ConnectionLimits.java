@@ -5,8 +5,8 @@ import io.ternmq.protocol.remoting.WireLimits;
 /**
  * The limits and timeouts of a connection.
  *
- * @param requestsMax requests in flight or queued; further ones are rejected as busy
- * @param requestBytesMax the total size of those requests
+ * @param requestsMax the maximum number of requests in flight or queued; further requests are rejected as busy
+ * @param requestBytesMax the maximum total size of those requests
  * @param frames the limits on inbound frames
  * @param backOffMsMin the reconnect delay after the first failure
  * @param backOffMsMax the maximum reconnect delay

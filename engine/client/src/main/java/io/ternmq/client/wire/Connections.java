@@ -67,8 +67,8 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Returns whether the server's connection was closed as unresponsive and nothing has been received since. False
-     * for a server that was never contacted.
+     * Returns whether the connection to a server was closed as unresponsive, and the server has sent nothing since.
+     * Returns false for a server that was never contacted.
      */
     public boolean isUnresponsive(HostPort address) {
         ServerConnection known = byAddress.get(address);

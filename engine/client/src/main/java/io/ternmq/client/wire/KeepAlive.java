@@ -6,9 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pings a server that has sent nothing for a while although requests are in flight. A host that loses power or network
- * does not close its connections, so without the ping a long poll would wait for its full timeout. Confined to one
- * event loop.
+ * Pings a server that stays silent for a while when requests are in flight. A host that loses power or network does not
+ * close its connections, so without the ping a long poll would wait for its full timeout. Confined to one event loop.
  */
 final class KeepAlive {
 
@@ -41,8 +40,8 @@ final class KeepAlive {
     }
 
     /**
-     * Sends a ping if the server has been silent for too long. Called periodically while requests are in flight. If
-     * the ping times out with nothing received, the connection is closed, as it is for any other request.
+     * Sends a ping if the server has been silent for too long. Called periodically while requests are in flight. If the
+     * ping times out with nothing received, the connection is closed. The same rule applies to every request.
      */
     void check(long nowMs, boolean onlyLongPolls) {
         if (!pingSent && nowMs - sinceMs >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {

@@ -5,7 +5,10 @@ import io.netty.util.NettyRuntime;
 /** Detects whether native libraries can be loaded without a JVM warning on the application's console. */
 final class NativeAccess {
 
-    /** From this Java version on, the JVM warns unless started with {@code --enable-native-access}. */
+    /**
+     * From this Java version on, the JVM warns about loading native libraries, unless it was started with
+     * {@code --enable-native-access}.
+     */
     private static final int WARNS_SINCE = 24;
 
     private NativeAccess() {}

@@ -17,13 +17,13 @@ public abstract class Request {
     private long readsBefore;
     private @Nullable RequestBatcher sourceBatch;
 
-    /** Describes the operation, completing "cannot …" in error messages. */
+    /** Describes the operation for error messages, in which the description follows the word "cannot". */
     protected abstract String description();
 
-    /** Returns the approximate size, which counts towards the connection's limit. */
+    /** Returns the approximate size of this request, which counts towards the connection's byte limit. */
     protected abstract int heldBytes();
 
-    /** Returns the positive response timeout, counted from when the request is written. */
+    /** Returns the response timeout, which must be positive. It starts when the request is written. */
     protected abstract long timeoutMs();
 
     /** Returns whether the request is idempotent. If not, a lost response means an unknown outcome. */
@@ -35,7 +35,10 @@ public abstract class Request {
         return false;
     }
 
-    /** Returns whether the request has no response. {@link #onResponse} is then called with null once it is written. */
+    /**
+     * Returns whether the request has no response. For such a request, {@link #onResponse} is called with null after
+     * the write.
+     */
     protected boolean isOneWay() {
         return false;
     }
@@ -63,8 +66,8 @@ public abstract class Request {
     }
 
     /**
-     * Returns the {@link #batchKey} of a pending batch that must be written before this unbatched request, or null if
-     * order does not matter.
+     * Returns the {@link #batchKey} of the batch that must be written before this request, or null if the order does
+     * not matter. Applies only to requests that are not batched.
      */
     protected @Nullable Object orderedAfterKey() {
         return null;
@@ -92,7 +95,7 @@ public abstract class Request {
         deadlineMs = newDeadlineMs;
     }
 
-    /** Returns the connection's read count at the time this request was written. */
+    /** Returns how many reads the connection had made when this request was written. */
     final long readsBefore() {
         return readsBefore;
     }

@@ -7,8 +7,8 @@ public interface RequestBatcher {
     boolean add(Request request);
 
     /**
-     * Returns the merged request. When its response arrives, the merged request passes each original request the part
-     * that concerns it.
+     * Returns the merged request. When its response arrives, each original request receives its own part of that
+     * response.
      */
     Request close();
 

@@ -51,8 +51,8 @@ public final class ServerConnection {
      */
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
     /**
-     * The in-flight limit for batches whose callers do not wait for the response, such as acknowledgements. At the
-     * limit, further such batches are held back.
+     * The in-flight limit for lingering batches, such as acknowledgements, whose callers do not wait for a response. At
+     * the limit, further lingering batches are held back.
      */
     private static final int LINGERING_BATCHES_IN_FLIGHT_MAX = 1;
 
@@ -111,7 +111,10 @@ public final class ServerConnection {
         return address;
     }
 
-    /** Returns whether the connection was closed as unresponsive and nothing has been received since. Any thread. */
+    /**
+     * Returns whether the connection was closed as unresponsive and nothing has been received since. Callable from any
+     * thread.
+     */
     boolean isUnresponsive() {
         return unresponsive;
     }
@@ -141,21 +144,25 @@ public final class ServerConnection {
         }
     }
 
-    /** Writes the held-back batches, except lingering ones, despite the in-flight limit. Callable from any thread. */
+    /**
+     * Writes the batches that are held back, ignoring the in-flight limit. Batches that
+     * {@linkplain RequestBatcher#mayLinger may linger} are not forced out. Callable from any thread.
+     */
     public void flushSoon() {
         isFlushRequested = true;
         requestDrain();
     }
 
-    /** Releases the capacity that a batch has {@linkplain #reserve reserved} for itself. Any thread. */
+    /** Releases the capacity that a batch has {@linkplain #reserve reserved} for itself. Callable from any thread. */
     public void release(int count, int bytes) {
         heldRequests.addAndGet(-count);
         heldBytes.addAndGet(-bytes);
     }
 
     /**
-     * Reserves in-flight capacity for one request; other classes call this only when they add a request to an already
-     * submitted batch. A request larger than the byte limit is accepted if no other bytes are reserved. Any thread.
+     * Reserves in-flight capacity for one request. Other classes call this only to add a request to a batch that was
+     * already submitted. A request larger than the byte limit is accepted if no other bytes are reserved. Callable from
+     * any thread.
      */
     public boolean reserve(int bytes) {
         if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {
@@ -317,7 +324,7 @@ public final class ServerConnection {
         }
     }
 
-    /** Writes lingering batches if the in-flight limits now allow it. */
+    /** Writes the batches that were held back, if the in-flight limits now allow it. */
     private void flushBatches() {
         Channel open = channel;
         if (open != null && !batches.isEmpty()) {
@@ -422,8 +429,8 @@ public final class ServerConnection {
     }
 
     /**
-     * Returns whether the connection was lost or the last connect failed, with no success since. False before first
-     * use. Any thread.
+     * Returns whether the connection was lost or failed to open, and has not been reopened since. Returns false before
+     * the first use. Callable from any thread.
      */
     public boolean isBroken() {
         return broken;
@@ -523,8 +530,8 @@ public final class ServerConnection {
     }
 
     /**
-     * Closes gracefully. Idempotent requests fail at once. Sends are awaited, even those queued while the connection
-     * is still being established. The future completes when nothing is in flight.
+     * Closes gracefully. Idempotent requests fail at once. Sends are allowed to finish, even if the connection is still
+     * being established. The future completes when nothing is in flight.
      */
     CompletableFuture<Void> close() {
         closed = true;

@@ -23,7 +23,7 @@ public final class WireErrors {
     /**
      * Maps an error response to an exception.
      *
-     * @param what the operation, completing "cannot …"
+     * @param what the operation; it follows the word "cannot" in the error message
      */
     public static TernMQException rejected(String what, RemotingFrame response) {
         String message = "cannot " + what + ": " + firstLine(response.remark()) + " (code " + response.code() + ')';

@@ -21,7 +21,7 @@ final class MemoryFile implements StorageFile {
     private volatile Content content = new Content(new ByteBuffer[0], 0);
     private boolean released;
 
-    /** A snapshot of the file: the bytes in its pages may change, but the pages and size do not. */
+    /** A snapshot of the file. Its size and its list of pages are fixed, but the bytes in the pages may change. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record Content(ByteBuffer[] pages, long sizeBytes) {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs statements for a caller that may block. Each statement borrows a connection separately, so that a long scan does
- * not hold one from the application's pool. Thread-safe.
+ * not occupy a connection of the application's pool throughout. Thread-safe.
  */
 record AdminSql(Session session, Dialect dialect, Duration timeout) {
     private static final String OPERATION = "an admin request";
@@ -39,7 +39,7 @@ record AdminSql(Session session, Dialect dialect, Duration timeout) {
         return list(select, row -> row.getLong(1), List.of(values));
     }
 
-    /** Returns the condition that a column has one of the values, which the caller binds. */
+    /** Returns an SQL {@code IN} condition for a column. The caller binds the values. */
     static String in(String column, Collection<?> values) {
         return values.isEmpty() ? "1 = 0" : column + " IN (?" + ", ?".repeat(values.size() - 1) + ")";
     }

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin interface of a queue in a database, which counts as one shard. It neither authorizes nor audits, because
- * anyone with access to the database can change its tables anyway. Thread-safe.
+ * The admin interface of a queue in a database. The queue is presented as one shard. Calls are neither authorized nor
+ * audited, because anyone with access to the database can change its tables anyway. Thread-safe.
  */
 public final class DatabaseAdmin extends SingleShardAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmin.class);

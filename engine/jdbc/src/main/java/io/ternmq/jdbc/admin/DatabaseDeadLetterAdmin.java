@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letters of a queue in a database. A retry is a redrive whose copy is marked with the group. All other groups
- * skip that copy, as if their filter had rejected it.
+ * The dead letters of a queue in a database. Retrying a dead letter sends a copy that is marked for one group. All
+ * other groups skip that copy.
  */
 final class DatabaseDeadLetterAdmin extends Redrives {
     private static final String MARKS =
@@ -120,7 +120,10 @@ final class DatabaseDeadLetterAdmin extends Redrives {
                 .toList();
     }
 
-    /** Returns the offset ids of all redriven or retried dead letters in the range that the entries cover. */
+    /**
+     * Returns the offset ids of the dead letters that were already redriven or retried. Searches only the offset range
+     * of the given entries.
+     */
     private Set<String> resolved(List<LogEntry> entries) {
         Set<String> ids = new HashSet<>();
         entries.stream()

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The offsets of groups in a database. A change fences the partition's owner, which resumes at its next heartbeat. */
+/**
+ * The offsets of groups in a database. Changing an offset fences the process that owns the partition. That process
+ * resumes from the new offset at its next heartbeat.
+ */
 record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
 
     @Override
@@ -106,8 +109,8 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
     }
 
     /**
-     * Lists first the partitions whose oldest message has waited longest. The messages cannot be sorted by delivery
-     * time, because checkpoints do not store it.
+     * Lists the in-flight messages, starting with the partition whose oldest message has waited longest. The messages
+     * cannot be sorted by delivery time, because checkpoints do not store that time.
      */
     @Override
     public List<Given> inFlight(String group, int countMax) {

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The delayed messages of a queue in a database. A message's recall handles stay valid when it is moved. */
+/**
+ * The delayed messages of a queue in a database. A message's recall handles stay valid when the message is rescheduled.
+ */
 final class DatabaseTimerAdmin implements TimerAdmin {
     /** If counting takes at least this long, the result is cached, so that at most 5% of the time is spent counting. */
     private static final long SLOW_MS = 1_000;

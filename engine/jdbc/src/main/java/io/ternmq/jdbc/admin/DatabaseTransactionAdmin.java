@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /** The prepared messages of a queue in a database. Sends that join a database transaction are not among them. */
 final class DatabaseTransactionAdmin implements TransactionAdmin {
     /**
-     * An upper bound on the time until a message's next transaction check, unless its checks have ended. The bound lets
-     * the index scan skip most delayed messages.
+     * The next transaction check of a message is never further away than this. The bound lets the index scan skip most
+     * delayed messages. It does not apply to messages that have used up their checks.
      */
     private static final long CHECK_MS_MAX = 60_000;
 

@@ -35,7 +35,7 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
             return claim == null ? GroupPosition.START : claim.progress.position();
         }
 
-        /** Returns the offset of the oldest unacknowledged message, or the end. */
+        /** Returns the offset of the oldest unacknowledged message, or the end offset if there is none. */
         long oldest() {
             return Math.min(position().oldest(range.begin()), range.end());
         }
@@ -53,7 +53,7 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
         }
     }
 
-    /** A group's lag on a topic of which it has consumed at least one partition. */
+    /** A group's lag on a topic. The group has consumed at least one of the topic's partitions. */
     record TopicLag(String group, String topic, List<PartitionLag> partitions) {
         long messages() {
             return partitions.stream().mapToLong(PartitionLag::messages).sum();

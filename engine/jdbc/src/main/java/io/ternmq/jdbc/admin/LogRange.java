@@ -37,12 +37,12 @@ record LogRange(JdbcPartition part, long end) {
         return part.spanOf(offset).table();
     }
 
-    /** Returns the first offset in the log table that holds an offset. */
+    /** Returns where this partition's messages begin in the log table that holds the given offset. */
     long tableBegin(long offset) {
         return part.spanOf(offset).begin();
     }
 
-    /** Returns the offset after the last one in the log table that holds an offset. */
+    /** Returns where this partition's messages end (exclusive) in the log table that holds the given offset. */
     long tableEnd(long offset) {
         return Math.min(end, part.endOf(part.spanOf(offset)));
     }

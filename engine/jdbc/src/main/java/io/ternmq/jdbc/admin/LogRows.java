@@ -126,8 +126,9 @@ record LogRows(AdminSql sql) {
     }
 
     /**
-     * Returns, by partition id, the offset of the first message stored at or after a time, or the end. The binary
-     * searches of all partitions advance together, and an idle partition needs only the first round.
+     * Finds the offset of the first message stored at or after a time, for each partition id. If there is no such
+     * message, the result is the end offset. The binary searches of all partitions run together, in rounds. An idle
+     * partition needs only one round.
      */
     Map<Integer, Long> offsetsAt(List<LogRange> ranges, long timeMs) {
         long[] low = ranges.stream().mapToLong(LogRange::begin).toArray();
@@ -156,7 +157,7 @@ record LogRows(AdminSql sql) {
         }
     }
 
-    /** Evaluates an SQL expression for each message. The reader finds it in the third column. */
+    /** Evaluates an SQL expression for each message. The row reader gets the value in the third column. */
     private <T> Map<Location, T> read(Collection<Location> locations, String column, Statements.RowReader<T> reader) {
         Map<List<Long>, T> byKey = new HashMap<>();
         locations.stream()

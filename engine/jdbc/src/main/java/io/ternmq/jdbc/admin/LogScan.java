@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of messages from several partitions, in the order of their store times. A cursor has the position in
- * each partition, as {@code id-offset}, separated by dots. Not thread-safe.
+ * Reads one page of messages from several partitions, in the order of their store times. The page cursor has one
+ * {@code id-offset} pair per partition, and the pairs are separated by dots. Not thread-safe.
  */
 final class LogScan {
     static final int PARTITIONS_MAX = 512;
@@ -179,7 +179,8 @@ final class LogScan {
     }
 
     /**
-     * Enqueues the source if it has another message. Returns false if a scan limit is reached before that is known.
+     * Adds a partition to the queue {@code next} if the partition has another message. Returns false if the scan
+     * reaches one of its limits first.
      *
      * @param isFirst whether to ignore the limits on bytes, so that every page makes progress
      */
@@ -204,7 +205,7 @@ final class LogScan {
                 .collect(Collectors.joining("."));
     }
 
-    /** Returns the offset at which a scan of one partition, oldest first, continues. */
+    /** Returns the offset at which to continue. Applies to an oldest-first scan of a single partition. */
     long nextOffset() {
         return sources.get(0).low;
     }

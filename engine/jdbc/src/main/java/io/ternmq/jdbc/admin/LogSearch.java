@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 record LogSearch(LogRows rows) {
     private static final int SCANNED_MAX = 1_000_000;
 
-    /** The most partitions with messages that one search covers. */
+    /** The maximum number of non-empty partitions that one search covers. */
     private static final int PARTITIONS_MAX = 2_048;
 
     private static final int WINDOW_MAX = 20_000;

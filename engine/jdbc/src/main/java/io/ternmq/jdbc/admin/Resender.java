@@ -59,7 +59,7 @@ final class Resender {
     /**
      * Resends a dead letter with the same message id, and marks it as resolved in the same transaction.
      *
-     * @return false if it was skipped because it is marked already
+     * @return false if the dead letter was already resolved, and was therefore skipped
      */
     boolean resolve(LogEntry dead, Redrives.Resend resend) {
         MessageAdmin.Edit edit = resend.edit();

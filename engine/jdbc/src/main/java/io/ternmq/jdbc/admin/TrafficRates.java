@@ -15,7 +15,7 @@ final class TrafficRates {
     static final Duration MINUTE = Duration.ofMinutes(1);
     static final Duration HOUR = Duration.ofHours(1);
 
-    /** A window's start offset is cached for the window's duration divided by this value. */
+    /** Sets how long the start offset of a rate window is cached: for the window's length divided by this value. */
     private static final int REUSE_DIVISOR = 20;
 
     private static final long SAMPLE_EVERY_MS = 30_000;

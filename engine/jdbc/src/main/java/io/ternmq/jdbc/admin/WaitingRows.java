@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record WaitingRows(AdminContext context) {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
-    /** The maximum number of windows (pages of delayed messages, soonest first) that one search examines. */
+    /** The maximum number of pages of delayed messages that one search examines, soonest first. */
     private static final int WINDOWS_MAX = 20;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
@@ -30,15 +30,15 @@ record WaitingRows(AdminContext context) {
             " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
 
     /**
-     * Selects the delayed messages. It compares with the database's clock, because by this process's estimate of that
-     * clock, a send in the application's transaction could appear to be delayed.
+     * Selects the delayed messages. The condition uses the database's own clock. With a local estimate of that clock, a
+     * message sent in an application's transaction could wrongly appear delayed.
      */
     private static final String DELAYED = "w.half IS NULL AND w.due > (SELECT $now)";
 
     /**
      * A delayed or pending transactional message.
      *
-     * @param row with the row's key as its offset, and the start of its body
+     * @param row the message. Its offset is the row's key, and its body may be truncated
      * @param half the producer group of a pending transaction; otherwise null
      * @param checks the number of transaction checks
      */
@@ -62,7 +62,7 @@ record WaitingRows(AdminContext context) {
         }
     }
 
-    /** @param isComplete false if there were too many to examine them all */
+    /** @param isComplete false if there were too many delayed messages to examine them all */
     record Delayed(List<Waiting> rows, boolean isComplete) {}
 
     /** Returns the first rows that meet a condition, in order of due time. */
@@ -78,7 +78,9 @@ record WaitingRows(AdminContext context) {
                 .toList();
     }
 
-    /** Pages through all messages that are not pending transactions, in the order of their keys and with whole bodies. */
+    /**
+     * Pages through the waiting messages in key order, with their whole bodies. Skips pending transactional messages.
+     */
     Page<Waiting> all(Page.Request page) {
         if (!page.after().matches("\\d{0,18}")) {
             throw AdminException.invalidCursor(page.after());

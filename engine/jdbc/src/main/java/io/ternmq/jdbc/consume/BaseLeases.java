@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The leases of a group's members outside any canary lane (the base). While this process owns a message's partition,
- * the lease is settled in memory, under the {@link GroupTopic}'s lock; otherwise it is settled through the database.
- * Thread-safe.
+ * The leases of a group's regular members, which are those outside any canary lane. If this process owns the message's
+ * partition, a lease is settled in memory, under the lock of the {@link GroupTopic}. If not, the lease is settled
+ * through the database. Thread-safe.
  */
 record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements MemberLeases {
 
@@ -43,7 +43,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         return settle(lease, new LateAcks.LateAck(dueMs, attempt), (cursor, message) -> {
             cursor.release(message, dueMs, attempt);
             if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
-                message.row = null; // evicted; reloaded when due
+                message.row = null; // evict the content from memory; it is reloaded when the message is due
             }
         });
     }

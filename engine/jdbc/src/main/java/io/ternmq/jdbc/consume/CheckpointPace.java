@@ -12,7 +12,7 @@ final class CheckpointPace {
     private static final long PAUSE_MS_MIN = 1_000;
     private static final long PAUSE_MS_MAX = 5_000;
 
-    /** The interval is this multiple of a checkpoint's duration. */
+    /** The checkpoint interval is the duration of a checkpoint times this factor. */
     private static final long COST_FACTOR = 50;
 
     private volatile long pauseMs = PAUSE_MS_MIN;
@@ -24,9 +24,9 @@ final class CheckpointPace {
     }
 
     /**
-     * Returns how far ahead the delivery limit of a busy partition is set, in milliseconds of traffic. The delivery
-     * limit is the checkpointed offset up to which messages may be delivered. A new limit is stored when half of these
-     * messages have been delivered.
+     * Returns how many milliseconds of traffic a checkpoint allows a busy partition to deliver. Each checkpoint stores
+     * a delivery limit: the offset up to which messages may be delivered. A new limit is stored when half of the
+     * allowed messages have been delivered.
      */
     long aheadMs() {
         return pauseMs / 2;

@@ -85,8 +85,8 @@ record ClaimRows(Dialect dialect) {
     }
 
     /**
-     * Reads a group's progress in each partition that it has consumed. The reader finds {@code done} in the third
-     * column and {@code open} in the fourth.
+     * Reads a group's progress in each partition that it has consumed. The row reader gets the committed offset
+     * ({@code done}) in the third column, and the unacknowledged messages ({@code open}) in the fourth.
      */
     <T> Map<Partition, T> progress(Connection connection, int group, Statements.RowReader<T> reader)
             throws SQLException {

@@ -20,7 +20,10 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class DetachedLeases {
 
-    /** The average number of outcomes written between purges. A purge deletes those below the committed offset. */
+    /**
+     * On average, old rows are purged after this many lease outcomes have been written. A purge deletes the outcomes
+     * below the committed offset.
+     */
     private static final int PURGE_EVERY = 256;
 
     /** How long a message stays invisible while it is copied to the dead-letter topic. */
@@ -49,7 +52,7 @@ public final class DetachedLeases {
     /**
      * This process's state for a group and topic.
      *
-     * @param bytes the heap that the messages take
+     * @param bytes the heap size of the messages in memory
      * @param hasOpenLeases whether another process may still settle a message
      */
     public record Held(long bytes, boolean hasOpenLeases) {}
@@ -65,7 +68,10 @@ public final class DetachedLeases {
         return engine.topics();
     }
 
-    /** Converts a lease that a member has just received into a detached lease. The member can no longer settle it. */
+    /**
+     * Converts a lease that a member has just received into a detached lease. From then on, the lease can be settled
+     * only through the database.
+     */
     public Id detach(LeasedMessage lease) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         GroupTopic from = handle.from();
@@ -140,8 +146,8 @@ public final class DetachedLeases {
     }
 
     /**
-     * Applies the outcomes that other processes have stored for this process's partitions. Runs no SQL if no detached
-     * lease is open.
+     * Applies the acks, nacks and lease extensions that other processes have stored for this process's partitions. Runs
+     * no SQL if no detached lease is open.
      */
     public CompletableFuture<Held> sync(String group, String topic) {
         GroupTopic local = assignor.consumed(group, topic);

@@ -25,7 +25,7 @@ record FailureRouter(JdbcTopics topics, Appender appender, WaitingMessages waiti
     /** The same limit as on a server. */
     private static final int REASON_CHARS_MAX = 300;
 
-    /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
+    /** @param attemptsMax the consumer's limit on attempts; applies only if it exceeds the group's limit */
     boolean isExhausted(StoredMessage message, Group group, int attemptsMax) {
         return message.attempt() >= Math.max(attemptsMax, current(group).attempts());
     }

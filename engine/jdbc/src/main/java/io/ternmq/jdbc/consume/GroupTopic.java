@@ -225,7 +225,7 @@ final class GroupTopic {
     }
 
     /**
-     * Returns the checkpoints of the partitions that have changed.
+     * Returns the checkpoints of the partitions whose state has changed.
      *
      * @param aheadMs see {@link PartitionCursor#nextCheckpoint}
      */
@@ -242,7 +242,7 @@ final class GroupTopic {
         return checkpoints;
     }
 
-    /** @param isOurs false if another process has taken over the claim */
+    /** @param isOurs false if another process has taken over the partition */
     synchronized void onCheckpointed(PartitionCursor.PendingCheckpoint checkpoint, boolean isOurs) {
         PartitionCursor cursor = checkpoint.cursor();
         cursor.onCheckpointed(checkpoint);
@@ -302,8 +302,8 @@ final class GroupTopic {
     }
 
     /**
-     * Prefetches messages, and requests a checkpoint if a partition is near its delivery limit, so that the next
-     * receive need not wait for either.
+     * Prefetches messages, so that the next receive need not wait. For the same reason, requests a checkpoint if a
+     * partition has delivered most of the messages that its last checkpoint allows.
      */
     private void prefetch() {
         boolean isLow = false;
@@ -363,7 +363,7 @@ final class GroupTopic {
         }
     }
 
-    /** @param isStrict whether to deliver nothing while a higher priority may have a message that is not ready */
+    /** @param isStrict whether to hold back all messages while a message of higher priority may still be loading */
     private List<LeasedMessage> messages(PendingReceive receive, boolean isStrict) {
         List<LeasedMessage> messages = new ArrayList<>();
         if (!context.time().holdsLease() || context.topics().isPaused(group.name())) {
@@ -420,8 +420,8 @@ final class GroupTopic {
     }
 
     /**
-     * Called when nothing can be delivered. Loads due messages that are not in memory, requests a checkpoint if a
-     * delivery limit has been reached, and schedules a wake-up for the next due message.
+     * Called when nothing can be delivered. Loads the due messages that are not in memory. Requests a checkpoint if a
+     * partition may not deliver more without one. Schedules a wake-up for the next due message.
      */
     private void requestMore(boolean ordered) {
         long nowMs = context.time().nowMs();
@@ -448,8 +448,8 @@ final class GroupTopic {
     }
 
     /**
-     * If a lane is open, advances the in-flight windows. Returns the windows of the partitions that this process
-     * delivers from.
+     * Returns the in-flight window of each partition that this process delivers from. If a canary lane has consumers,
+     * first moves prefetched messages into the windows.
      */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();

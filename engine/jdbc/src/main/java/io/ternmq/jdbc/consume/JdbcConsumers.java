@@ -147,7 +147,7 @@ public final class JdbcConsumers implements AutoCloseable {
         return assignor.checkpointAll();
     }
 
-    /** Acknowledges a message for a group. It must be unacknowledged, or the next to be delivered. */
+    /** Acknowledges a message for a group. The message must be unacknowledged, or the next to be delivered. */
     public CompletableFuture<Boolean> skip(Group group, JdbcPartition part, long offset) {
         return checkpoint()
                 .thenCompose(stored -> session.run(

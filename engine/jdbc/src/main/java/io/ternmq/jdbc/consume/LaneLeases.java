@@ -22,7 +22,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Leases the messages that are offered to a lane, for one local member. Each operation runs SQL. Thread-safe. */
+/**
+ * Leases the messages that are offered to a canary lane, on behalf of one local member. Each operation runs SQL.
+ * Thread-safe.
+ */
 final class LaneLeases implements MemberLeases {
 
     private final GroupTopic topic;
@@ -34,13 +37,16 @@ final class LaneLeases implements MemberLeases {
     private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
 
     /**
-     * The receipt handle of a message that a lane has leased.
+     * The receipt handle of a message that a member of a canary lane has leased.
      *
      * @param lease the id of this delivery
      */
     record LaneLease(LaneLeases from, Offer offer, long lease) {}
 
-    /** @param looked completes once the offers have been queried; even a receive with a zero timeout waits for that */
+    /**
+     * @param looked completes once the database has been queried for messages. Even a receive with a zero timeout waits
+     *     for this query
+     */
     private record Pending(
             GroupMember.LeaseRequest request,
             Predicate<MessageRow> wanted,
@@ -106,11 +112,12 @@ final class LaneLeases implements MemberLeases {
         return outcome;
     }
 
-    /** Returns whether there was an offer. */
+    /** Returns whether any message was offered to the canary lane. */
     private boolean serve(Connection connection, JdbcTopic known, Pending receive) throws SQLException {
         int group = topic.group().id();
         Duration invisible = receive.request().invisible();
-        // an ordered receive takes one ordering group, and only one message per ordering group is offered at a time
+        // an ordered receive takes messages of one ordering group, and each ordering group offers only one message at a
+        // time
         int countMax = receive.ordered() ? 1 : receive.request().countMax();
         List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);
         if (visible.isEmpty()) {

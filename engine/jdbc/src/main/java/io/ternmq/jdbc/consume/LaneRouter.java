@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Routes each message of this process's partitions to a canary lane of the group, or to the base (the members without a
- * lane). A message stays in its partition's in-flight window while a lane handles it, which preserves order across
- * lanes. No SQL runs unless a lane is open or a message has a lane. Thread-safe.
+ * Routes each message of this process's partitions either to a canary lane or to the group's regular members. A message
+ * stays in its partition's in-flight window while a lane handles it, which preserves order across lanes. No SQL runs
+ * unless a lane has consumers or a message names a lane. Thread-safe.
  */
 final class LaneRouter {
 
@@ -34,14 +34,14 @@ final class LaneRouter {
         return hasOpenLanes;
     }
 
-    /** Returns the leases of a local member of a lane, which the member must close. */
+    /** Returns the leases for a local member of a canary lane. The member must close the result. */
     LaneLeases join(String lane) {
         LaneLeases leases = new LaneLeases(topic, lane, context, poll::wake, local::remove);
         local.add(leases);
         return leases;
     }
 
-    /** Called after each heartbeat, which finds out whether any lane is open. */
+    /** Called after each heartbeat, with whether any canary lane has a live consumer. */
     void onHeartbeat(boolean isAnyLaneOpen) {
         hasOpenLanes = isAnyLaneOpen;
         onChange(false);

@@ -11,33 +11,34 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One pass that reconciles the partitions' in-flight windows with their stored offers. It keeps no other state, so no
- * recovery is needed after a failed write or an owner change. Not thread-safe; the caller holds the lock.
+ * One pass of canary routing. It reconciles each partition's in-flight window with the offers, which are the rows that
+ * pass messages to canary lanes. It keeps no other state, so no recovery is needed after a failed write or an owner
+ * change. Not thread-safe; the caller holds the lock.
  */
 final class LaneRouting {
 
     /**
-     * The maximum number of messages per partition that wait for lanes. Further ones go to the base, so that it never
-     * stalls.
+     * The maximum number of messages per partition that wait for canary lanes. Further messages go to the regular
+     * consumers, so that those never stall.
      */
     static final int ROUTED_MAX = PartitionCursor.UNACKED_MAX / 2;
 
     /**
-     * The maximum bytes per partition that are cached for messages waiting for a consumer without a lane. Further
+     * Limits the bytes cached per partition for messages that wait for a regular (non-canary) consumer. Further
      * messages are evicted from memory.
      */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
     final List<Offer> added = new ArrayList<>();
 
-    /** The offers to delete: those that are acknowledged or obsolete, or whose lane has closed. */
+    /** The canary lane offers to delete. Each is acknowledged or obsolete, or its lane has no consumers left. */
     final List<Offer> removed = new ArrayList<>();
 
     private final Map<String, Boolean> open;
     private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
     private final long nowMs;
 
-    /** @param open for each open lane, whether it is consumed in order */
+    /** @param open the canary lanes that have consumers, each with whether it is consumed in order */
     LaneRouting(Map<String, Boolean> open, List<Offer> offers, long nowMs) {
         this.open = open;
         this.nowMs = nowMs;
@@ -46,8 +47,8 @@ final class LaneRouting {
     }
 
     /**
-     * @param window the cursor's unacknowledged messages; must be obtained before the open lanes are read, so that no
-     *     newly opened lane is missed
+     * @param window the partition's unacknowledged messages. Get them before reading the list of canary lanes, so that
+     *     a new lane is not missed
      */
     void route(PartitionCursor cursor, List<UnackedMessage> window) {
         Map<Long, Offer> offers = stored.getOrDefault(cursor.part(), new HashMap<>());
@@ -88,7 +89,8 @@ final class LaneRouting {
     }
 
     private void follow(UnackedMessage message, Offer offer) {
-        if (message.lease != 0) { // a previous owner offered the message after the base had already received it
+        // a previous owner offered the message to a canary lane after a regular consumer had already received it
+        if (message.lease != 0) {
             removed.add(offer);
             return;
         }

@@ -32,7 +32,7 @@ record LateAcks(Dialect dialect) {
         dialect.insertIfAbsent(connection, insert, group, part, pos, ack.untilMs(), ack.attempt());
     }
 
-    /** Returns the stored outcomes in the range that the given offsets span. The offsets must be sorted. */
+    /** Returns the stored outcomes from the first to the last of the given offsets, which must be sorted. */
     Map<Long, LateAck> find(Connection connection, int group, int part, List<Long> offsets) throws SQLException {
         String select =
                 "SELECT pos, until, attempt FROM tern_answered WHERE grp = ? AND part = ? AND pos >= ? AND pos <= ?";
@@ -42,9 +42,9 @@ record LateAcks(Dialect dialect) {
     }
 
     /**
-     * Stores the outcome of a detached lease, unless the lease was already settled or replaced. Two kinds of stored
-     * outcome do not count: one from before the delivery, which belongs to an earlier lease, and one equal to the
-     * lease's expiry, which is the extension that created this lease.
+     * Stores the outcome of a detached lease, unless the lease was already settled or replaced. An existing row is
+     * overwritten in two cases. If its time is not after the delivery, the row belongs to an earlier lease. If its time
+     * equals the lease's expiry, the row is the extension that created this lease.
      */
     boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, long untilMs) throws SQLException {
         String insert = "INSERT INTO tern_answered (grp, part, pos, until, attempt)"

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Leases the messages of one topic to the local members of a group: to its base, or to one of its lanes. */
+/**
+ * Leases the messages of one topic to a group's local members: either to the regular members, or to the members of one
+ * canary lane.
+ */
 interface MemberLeases {
 
     /** @param wanted the member's filter; a message that it rejects counts as consumed */

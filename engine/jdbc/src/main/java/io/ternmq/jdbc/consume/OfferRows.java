@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Accesses {@code tern_offer}, through which the owner of a partition passes messages to the consumers of a lane in any
- * process. Immutable; runs on the thread that holds the connection.
+ * Accesses {@code tern_offer}. Through this table, the owner of a partition passes messages to canary lane consumers in
+ * any process. Immutable; runs on the thread that holds the connection.
  */
 record OfferRows(Dialect dialect) {
 
@@ -23,7 +23,7 @@ record OfferRows(Dialect dialect) {
     private static final String SELECT = "SELECT part, pos, lane, attempt, until FROM tern_offer WHERE grp = ? AND ";
 
     /**
-     * A message that is offered to a lane.
+     * A message that is offered to a canary lane.
      *
      * @param attempt the delivery count
      * @param untilMs the time until which it is invisible, or {@link LateAcks#ACKED}
@@ -98,7 +98,8 @@ record OfferRows(Dialect dialect) {
     }
 
     /**
-     * Leases those of the offers that no other consumer has taken meanwhile, and returns them in the same order.
+     * Leases the offered messages, skipping any that another consumer has taken meanwhile. Returns the leased offers in
+     * their original order.
      *
      * @param lease a unique number other than 0
      */
@@ -118,9 +119,10 @@ record OfferRows(Dialect dialect) {
     }
 
     /**
-     * Stores a leased offer's delivery count and invisible-until time. Returns false if the lease is no longer current.
+     * Updates a leased offer: its delivery count, and the time until which it is invisible. Returns false if the lease
+     * is no longer current.
      *
-     * @param nextLease the value of {@code lease} to keep the lease, or 0 to end it
+     * @param nextLease pass {@code lease} to keep the lease, or 0 to end it
      */
     boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease) throws SQLException {
         String update =

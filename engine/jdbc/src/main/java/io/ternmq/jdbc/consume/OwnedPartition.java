@@ -8,7 +8,7 @@ import io.ternmq.jdbc.topic.JdbcTopic;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A partition owned by this process, which it prefetches. Guarded by the lock of the {@link GroupTopic}. */
+/** A partition that this process owns and prefetches messages from. Guarded by the lock of the {@link GroupTopic}. */
 final class OwnedPartition implements LogPoller.Subscriber {
 
     static final int READ_COUNT = 256;

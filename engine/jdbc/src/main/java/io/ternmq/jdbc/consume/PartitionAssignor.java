@@ -154,7 +154,7 @@ final class PartitionAssignor {
         });
     }
 
-    /** Removes a member. Its in-flight messages stay invisible until their leases expire. */
+    /** Removes a member. The member's in-flight messages stay invisible until their leases expire. */
     void leave(String name, Map<String, GroupTopic> of) {
         members.remove(name);
         List<GroupTopic> abandoned = new ArrayList<>();
@@ -190,7 +190,7 @@ final class PartitionAssignor {
         abandoned.close();
     }
 
-    /** Returns null unless a local member of the group leases messages of the topic. */
+    /** Returns the group's state for a topic, or null if no local member leases messages of that topic. */
     @Nullable
     GroupTopic consumed(String group, String topic) {
         return consumed.get(key(group, topic));
@@ -257,7 +257,10 @@ final class PartitionAssignor {
         return others;
     }
 
-    /** Claims or gives up partitions to reach this process's share. Returns whether the process still owns too few. */
+    /**
+     * Claims or releases partitions until this process owns its fair share. Returns whether the process still owns too
+     * few.
+     */
     private boolean balance(Connection connection, GroupTopic groupTopic) throws SQLException {
         List<JdbcPartition> all = groupTopic.all();
         Map<Integer, ClaimRows.Claim> claims =
@@ -354,7 +357,7 @@ final class PartitionAssignor {
     private void release(Connection connection, GroupTopic groupTopic, int part) throws SQLException {
         ClaimCheckpoint last = groupTopic.finalCheckpoint(part);
         if (last != null) {
-            groupTopic.lost(part); // from here on, its messages are acknowledged through the database
+            groupTopic.lost(part); // from here on, the partition's messages are acknowledged through the database
             if (dialect.checkpoint(connection, List.of(last))[0]) {
                 rows.release(connection, last.group(), part, last.epoch());
             }

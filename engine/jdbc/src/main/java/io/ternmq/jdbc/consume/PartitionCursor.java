@@ -32,12 +32,12 @@ final class PartitionCursor {
     private static final int FETCHED_MAX = 256;
 
     /**
-     * The delivery rate, in messages per second, from which a partition counts as busy.
+     * The delivery rate, in messages per second, at or above which a partition counts as busy.
      *
-     * <p>After a crash, any message below the delivery limit may have been delivered, so it must wait for a lease to
-     * expire. The limit therefore normally covers only messages that are already prefetched. In a busy partition,
-     * storing a new limit before every delivery would cost too much, so the limit also covers messages that are
-     * expected soon.
+     * <p>After a crash, any message below the delivery limit may have been delivered, so its redelivery must wait for a
+     * lease to expire. The limit therefore normally covers only messages that are already prefetched. In a busy
+     * partition, storing a new limit before every delivery would cost too much, so the limit also covers messages that
+     * are expected soon.
      */
     private static final int BUSY_PER_SECOND = 20;
 
@@ -63,7 +63,7 @@ final class PartitionCursor {
     private long rateSinceNext;
     private long lastPerSecond;
 
-    /** A lower bound on the due time of all unacknowledged messages, so that an ack need not scan them. */
+    /** No unacknowledged message is due before this time. The bound saves a scan of those messages on each ack. */
     private long dueMs = Long.MAX_VALUE;
 
     private boolean isChanged;
@@ -164,7 +164,7 @@ final class PartitionCursor {
         isChanged = true;
     }
 
-    /** Forgets the messages that retention or a purge has deleted, except those that a consumer or a lane holds. */
+    /** Forgets the messages that retention or a purge has deleted, unless a consumer or a canary lane holds them. */
     void dropBefore(long begin, long nowMs) {
         if (committed >= begin) {
             return;
@@ -184,7 +184,7 @@ final class PartitionCursor {
         updateCommitted();
     }
 
-    /** Returns whether the delivery limit blocks prefetched messages, so that a checkpoint is needed now. */
+    /** Returns whether prefetched messages cannot be delivered until a checkpoint raises the delivery limit. */
     boolean isAtLimit() {
         return next >= limit && !prefetched.isEmpty();
     }
@@ -203,7 +203,7 @@ final class PartitionCursor {
      *     group
      */
     List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
-        // remember the longest lease: the checkpoint that allows the prefetched messages to be delivered must record it
+        // the next checkpoint must record the longest lease duration requested for the prefetched messages
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
@@ -216,8 +216,8 @@ final class PartitionCursor {
     }
 
     /**
-     * Applies the filter to messages that entered the window unfiltered: those from the previous owner, and those with
-     * a lane.
+     * Applies the filter to the unacknowledged messages that have not been filtered yet. These were inherited from the
+     * partition's previous owner, or were sent in a canary lane.
      */
     private void dropUnwanted(long nowMs, Predicate<MessageRow> wanted) {
         mayHoldUnfiltered = false;
@@ -323,7 +323,7 @@ final class PartitionCursor {
         prefetchedBytes -= row.heapBytes();
         next = row.pos() + 1;
         isChanged = true;
-        // a message with a lane is filtered later, because the lane has its own filter
+        // a message of a canary lane is filtered later, because the lane has its own filter
         if (row.lane().isEmpty() && !wanted.test(row)) {
             return null;
         }
@@ -347,7 +347,7 @@ final class PartitionCursor {
         mayHoldUnfiltered = true;
     }
 
-    /** Returns whether a message with a lane has been loaded since the last call. */
+    /** Returns whether a message of a canary lane has been loaded since the last call. */
     boolean takeRoutingRequest() {
         boolean isRequested = needsRouting;
         needsRouting = false;
@@ -358,7 +358,10 @@ final class PartitionCursor {
         return unacked.values().stream().anyMatch(each -> each.route != UnackedMessage.Route.BASE);
     }
 
-    /** Moves prefetched messages into the window without delivering them, so that lanes need not wait for the base. */
+    /**
+     * Moves prefetched messages into the in-flight window without delivering them, so that canary lanes need not wait
+     * for the regular consumers.
+     */
     void advanceForLanes(int routedMax) {
         long routed = unacked.values().stream()
                 .filter(each -> each.route != UnackedMessage.Route.BASE)
@@ -441,7 +444,7 @@ final class PartitionCursor {
                 .toList();
     }
 
-    /** Returns the inherited messages that must be looked up before they can be routed. */
+    /** Returns the messages inherited from the previous owner that must be loaded before their canary lane is known. */
     List<UnackedMessage> unroutable(long nowMs, int countMax) {
         return unacked.values().stream()
                 .filter(each -> each.orderingGroup == null || (each.isForeign && each.dueMs <= nowMs))
@@ -472,7 +475,7 @@ final class PartitionCursor {
         return unacked.size() >= UNACKED_MAX;
     }
 
-    /** Detaches a lease, so that any process can settle it, but only through the database. */
+    /** Detaches a lease from its member. Any process can then settle the lease, but only through the database. */
     void detach(long pos, long lease, long nowMs) {
         UnackedMessage message = held(pos, lease);
         if (message != null) {
@@ -491,7 +494,7 @@ final class PartitionCursor {
                 .toList();
     }
 
-    /** Applies an outcome from the database, unless it belongs to an earlier delivery. */
+    /** Applies an ack, nack or lease extension from the database, unless it belongs to an earlier delivery. */
     void apply(long pos, LateAcks.LateAck ack) {
         UnackedMessage message = unacked.get(pos);
         if (message == null || !message.isForeign) {

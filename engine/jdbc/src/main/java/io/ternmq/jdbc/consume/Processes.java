@@ -45,8 +45,8 @@ final class Processes {
      * A group member as stored in a process row.
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
-     * @param lane empty for the base
-     * @param ordered whether a member of a lane receives in order
+     * @param lane the canary lane; empty for a regular consumer
+     * @param ordered whether a member of a canary lane receives in order
      */
     record Registration(
             String group,
@@ -88,8 +88,8 @@ final class Processes {
         }
 
         /**
-         * Encodes this registration. A lane is written as {@code group@lane}, which older releases treat as a separate
-         * group.
+         * Encodes this registration. A canary lane is written as {@code group@lane}, which older releases treat as a
+         * separate group.
          */
         private String text() {
             return group
@@ -113,8 +113,8 @@ final class Processes {
         }
 
         /**
-         * Rejects two members of the same lane (or both without a lane) whose filters differ. They would lose each
-         * other's messages, because a filtered-out message counts as consumed for the whole group.
+         * Rejects two members whose filters differ, unless they are in different canary lanes or only one is in a lane.
+         * They would lose each other's messages, because a filtered-out message counts as consumed for the whole group.
          *
          * @throws InvalidRequestException if the filters differ
          */
@@ -188,13 +188,15 @@ final class Processes {
                 .toList();
     }
 
-    /** Reads the lanes that have a live consumer of a topic, each with whether it is consumed in order. */
+    /**
+     * Reads the canary lanes that have a live consumer of a topic. Maps each lane to whether it is consumed in order.
+     */
     Map<String, Boolean> openLanes(Connection connection, String group, String topic) throws SQLException {
         // ignore the database time, because recording a clock sample would count as a heartbeat
         return lanes(read(connection, nowMs -> {}), group, topic);
     }
 
-    /** Returns whether a lane was open at the last refresh. */
+    /** Returns whether a canary lane had a live consumer at the last refresh. */
     boolean hasOpenLanes(String group, String topic) {
         return !lanes(alive, group, topic).isEmpty();
     }
@@ -248,7 +250,7 @@ final class Processes {
 
     /**
      * Returns the processes that share a topic's partitions for a group, in the same order in every process. These are
-     * the processes with members outside any lane or, if there are none, those with lane members.
+     * the processes that have regular members. If there are none, the processes with canary lane members are returned.
      */
     List<String> sharing(String group, String topic) {
         List<String> base =

@@ -23,7 +23,10 @@ public record StoredProgress(long next, List<Pending> pending) {
      */
     public record Pending(long offset, int attempts, long untilMs, boolean isReleased) {}
 
-    /** Parses the columns {@code done} and {@code open} of a claim. */
+    /**
+     * Parses a group's stored progress: {@code done} is the committed offset, and {@code open} lists the unacknowledged
+     * messages.
+     */
     public static StoredProgress of(long done, String open) {
         UnackedText text = UnackedText.read(open, done);
         return new StoredProgress(
@@ -38,7 +41,8 @@ public record StoredProgress(long next, List<Pending> pending) {
     }
 
     /**
-     * Acknowledges a message in a claim's row. The epoch change fences the owner, which resumes from that row.
+     * Acknowledges a message directly in the group's checkpoint row. This changes the epoch, which fences the
+     * partition's owner. The owner then resumes from the updated row.
      *
      * @param begin the partition's first offset
      * @throws InvalidRequestException unless the message is unacknowledged or the next to be delivered

@@ -21,39 +21,43 @@ final class UnackedMessage {
 
     /**
      * Whether another process may have acknowledged the message through the database, which must be checked before
-     * delivery. That is possible if it was inherited from the partition's previous owner, or had a detached lease.
+     * delivery. That is possible if the message was inherited from the partition's previous owner, or had a detached
+     * lease.
      */
     boolean isForeign;
 
-    /** Whether it waits for a retry. Only administration needs this. */
+    /** Whether the message waits for a retry. Only administration needs this. */
     boolean isReleased;
-    /** When this process last delivered it under a {@linkplain DetachedLeases detached lease}; 0 if never. */
+    /** When this process last delivered the message under a {@linkplain DetachedLeases detached lease}; 0 if never. */
     long detachedMs;
 
     /** The message's content. Null until it has been loaded, and after it has been evicted from memory. */
     @Nullable
     MessageRow row;
 
-    /** Null until the message has been loaded; kept after eviction. */
+    /**
+     * The message's ordering group. Null until the message has been loaded; kept when its content is evicted from
+     * memory.
+     */
     @Nullable
     String orderingGroup;
 
-    /** The lane that the message was sent in; empty for none, and until it has been loaded. */
+    /** The canary lane that the message was sent in. Empty if there is none, or if the message is not loaded yet. */
     String lane = "";
 
     Route route = Route.BASE;
 
-    /** Whether the filter of the members without a lane has not been applied to this message yet. */
+    /** Whether the message still has to pass the filter of the regular (non-canary) members. */
     boolean isUnfiltered;
 
-    /** Which consumers may receive a message. A message without a lane always goes to the base. */
+    /** Which consumers may receive a message. A message without a canary lane always goes to the regular consumers. */
     enum Route {
         BASE,
-        /** Not decided yet, because the message's lane may have just opened. */
+        /** Not decided yet, because the message's canary lane may have just got its first consumer. */
         UNDECIDED,
-        /** Goes to its lane, but must wait for the earlier messages of its ordering group. */
+        /** The message goes to its canary lane, but must wait for the earlier messages of its ordering group. */
         WAITING,
-        /** Has been offered to its lane through a row in {@code tern_offer}. */
+        /** The message has been offered to its canary lane through a row in {@code tern_offer}. */
         OFFERED
     }
 

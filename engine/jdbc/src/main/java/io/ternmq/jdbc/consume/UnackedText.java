@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
 
     /**
-     * Consecutive messages share an entry if their due times differ by less than this. The entry has the latest of
+     * Consecutive messages share an entry if their due times differ by less than this. The entry stores the latest of
      * their due times.
      */
     private static final long TOGETHER_MS = 1_000;
@@ -68,7 +68,7 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
         }
     }
 
-    /** @param done the committed offset; an empty text means that nothing from there on was delivered */
+    /** @param done the committed offset; if the text is empty, no message at or after this offset was delivered */
     static UnackedText read(String text, long done) {
         if (text.isEmpty()) {
             return new UnackedText(done, 0, List.of());

@@ -58,7 +58,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
     /**
      * Converts the row to an API message.
      *
-     * @param attempt the delivery count, to which the retries recorded in the message are added
+     * @param attempt the delivery count in this partition; the retries recorded in the message are added to it
      * @param group the id of the receiving group; 0 for a read without a group
      */
     public StoredMessage message(JdbcPartition part, int attempt, int group) {
@@ -79,7 +79,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 new RowOrigin(group, part.id(), pos, all));
     }
 
-    /** Returns how often the message was redelivered before it became this retry or dead letter. */
+    /** Returns how often the original message was redelivered before this retry or dead-letter copy was stored. */
     public int retries() {
         return number(all.getOrDefault(PropertyNames.DEAD_LETTER_RETRIES, all.get(PropertyNames.RECONSUME_TIME)));
     }

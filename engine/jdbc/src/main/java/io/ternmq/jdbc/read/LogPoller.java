@@ -72,7 +72,7 @@ public final class LogPoller {
          */
         default void onFetched(boolean hasMore) {}
 
-        /** Returns the heap size of the rows that the subscriber still holds. */
+        /** Returns the heap size of the fetched rows that the subscriber still holds. */
         default long heldBytes() {
             return 0;
         }
@@ -265,7 +265,7 @@ public final class LogPoller {
 
     /**
      * Returns whether the rows before {@code first} have been missing for so long that they must have been deleted. A
-     * row that is being committed would have become visible within moments.
+     * row that was only waiting for its commit would be visible by now.
      */
     private boolean isLost(Subscriber subscriber, FetchRange range, long first) {
         Long since = missingSince.putIfAbsent(subscriber, nanoTime.getAsLong());

@@ -41,7 +41,8 @@ public final class LogTableReader {
     /**
      * Fetches several ranges with one statement. Each range is read from a single log table.
      *
-     * @param bytesMax the heap limit; the row that exceeds it is the last one returned, and later ranges get no entry
+     * @param bytesMax the heap limit. Reading stops after the row that exceeds the limit, and later ranges are omitted
+     *     from the result
      */
     FetchResult fetch(Connection connection, List<FetchRange> ranges, long bytesMax) throws SQLException {
         StringBuilder text = new StringBuilder(

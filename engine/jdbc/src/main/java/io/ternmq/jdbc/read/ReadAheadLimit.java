@@ -19,7 +19,7 @@ public final class ReadAheadLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadAheadLimit.class);
 
-    /** One group may use the limit divided by this number for one topic. */
+    /** For each topic, a group may use at most the total limit divided by this number. */
     private static final int SHARES = 4;
 
     private final long bytesMax;

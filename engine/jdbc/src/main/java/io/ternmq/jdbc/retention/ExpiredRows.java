@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Counts, for all processes, the messages that retention deleted before a group had consumed them. Immutable; runs on
- * the thread that holds the connection.
+ * Counts the messages that retention deleted before a group had consumed them. All processes share the counts.
+ * Immutable; runs on the thread that holds the connection.
  */
 public final class ExpiredRows {
     private static final String SPACE = "retention";

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Finds the offsets before which a partition's messages exceed a time or a size. It deletes no message. Immutable; runs
- * on the thread that holds the connection.
+ * Finds the offset up to which a partition must be trimmed to meet its retention time or size. Deletes no messages
+ * itself. Immutable; runs on the thread that holds the connection.
  */
 final class PartitionLimits {
     /** The namespace of the stored {@link Tally} entries, which are keyed by partition id. */
@@ -53,9 +53,9 @@ final class PartitionLimits {
     }
 
     /**
-     * Returns the tally of the messages to keep. It adds the new messages and drops those before {@code from}. It then
-     * drops the oldest messages as long as at least {@code bytesMax} remain. If time runs out, the tally is incomplete,
-     * so fewer messages are deleted.
+     * Returns the offset range and total size of the messages to keep. Starts from the stored tally, adds the new
+     * messages, and drops the messages before {@code from}. Then drops the oldest messages, but keeps at least
+     * {@code bytesMax} bytes. If time runs out, the tally is incomplete, so fewer messages are deleted.
      */
     Tally within(Connection connection, JdbcPartition part, long end, long from, long bytesMax, BooleanSupplier hasTime)
             throws SQLException {

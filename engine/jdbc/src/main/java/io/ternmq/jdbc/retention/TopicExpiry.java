@@ -32,12 +32,15 @@ import java.util.function.LongSupplier;
  */
 public final class TopicExpiry {
     /**
-     * The name of the retention lease. Older versions use another lease, which is held permanently once this one
-     * exists, so that they cannot apply retention.
+     * The name of the retention lease. Older TernMQ versions use a different lease. Once this lease exists, the old
+     * lease is held permanently, so that those versions cannot apply retention.
      */
     public static final String LEASE = "retain";
 
-    /** The namespace of the entries that mark, by partition id, the rows that are still to be deleted. */
+    /**
+     * The namespace of the entries that mark partitions whose expired rows are still to be deleted. The key is the
+     * partition id.
+     */
     private static final String TRIMMED = "retention-trimmed";
 
     private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
@@ -71,8 +74,8 @@ public final class TopicExpiry {
     }
 
     /**
-     * Returns an SQL condition on a table's {@code part} and {@code pos} that is true if the message may be in a pinned
-     * partition.
+     * Returns an SQL condition that is true if a row's message may be in a pinned partition (see
+     * {@link PartitionSpans}). The table must have the columns {@code part} and {@code pos}.
      */
     public static String mayBePinned(String table) {
         return "EXISTS (SELECT 1 FROM tern_part p WHERE p.id = " + table + ".part AND p.log >= " + PartitionSpans.PINNED
@@ -164,8 +167,8 @@ public final class TopicExpiry {
     }
 
     /**
-     * Prepares to empty a log table. Pins every partition whose messages must stay, and counts the unconsumed messages
-     * that the groups of the other partitions will lose.
+     * Prepares to empty a log table. Pins every partition whose messages must stay. For the other partitions, counts
+     * the unconsumed messages that each group will lose.
      *
      * @return the ids of the partitions whose rows must stay in that log's table
      */
@@ -305,10 +308,7 @@ public final class TopicExpiry {
         return true;
     }
 
-    /**
-     * Deletes all stored messages of a topic, and returns their number. The rows are deleted later, by
-     * {@link #enforce}.
-     */
+    /** Purges a topic, and returns the number of messages purged. Their rows are deleted later, by {@link #enforce}. */
     public long purge(Connection connection, int topic) throws SQLException {
         long count = 0;
         for (Row row : spans.where(connection, "t.id = ?", topic)) {
@@ -335,7 +335,10 @@ public final class TopicExpiry {
         return new BusyException("other processes keep changing the partition (expected: a pause)");
     }
 
-    /** Deletes in ascending order, because PostgreSQL's appends take the next offset from the last row. */
+    /**
+     * Deletes in ascending order, because on PostgreSQL an append derives the next offset from the partition's last
+     * row.
+     */
     private boolean deleteRows(Connection connection, JdbcPartition part, BooleanSupplier hasTime) throws SQLException {
         Optional<Entry> mark = entries.get(connection, TRIMMED, Integer.toString(part.id()));
         if (mark.isEmpty()) {

@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each schedule and its progress in one entry, which is updated by compare-and-set in the transaction that sends
- * a message. This guarantees that each tick fires once. A lease only avoids contention between processes.
+ * Stores each schedule and its progress in one entry. The transaction that sends a scheduled message also updates that
+ * entry by compare-and-set. This guarantees that each tick fires once. A lease only avoids contention between
+ * processes.
  */
 public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
 
@@ -45,8 +46,8 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     private static final int LEASE_POLLS = 4;
 
     /**
-     * Separates the progress from the schedule. It cannot occur in the progress, whose fields are non-empty and end
-     * with U+0002.
+     * Separates the progress from the schedule. The separator cannot occur inside the progress, whose fields are
+     * non-empty and end with U+0002.
      */
     private static final String SEPARATOR = "\u0002\u0002";
 
@@ -63,7 +64,9 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     /** The entries as last read or written; schedule thread only. */
     private final Map<String, Entry> known = new HashMap<>();
 
-    /** A number that changes whenever a schedule entry changes, as read by the last poll; session thread only. */
+    /**
+     * The change stamp that the last poll read. It changes whenever any schedule entry changes. Session thread only.
+     */
     private long stamp;
 
     private volatile boolean isLeader;
@@ -180,7 +183,10 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         return current;
     }
 
-    /** Encodes a schedule. Only the separator's second character is added, because the progress ends with the first. */
+    /**
+     * Encodes a schedule. The progress text already ends with the first character of the two-character separator, so
+     * only the second is added.
+     */
     private static Entry entry(String name, Stored schedule) {
         return new Entry(name, schedule.progress() + SEPARATOR.charAt(1) + schedule.definition(), Entry.newVersion());
     }

@@ -131,8 +131,7 @@ public final class Schema {
     }
 
     /**
-     * Returns why the usable schema version cannot see all data in the tables, if that is the case. Call after
-     * {@code prepare}.
+     * If the usable schema version cannot see all data in the tables, returns the reason. Call after {@code prepare}.
      */
     public Optional<String> hidden() {
         return hidden;

@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 public final class DeduplicatedSends {
 
     /**
-     * The maximum number of attempts. A send is retried if another process has recorded its id, or a partition has
-     * rolled over.
+     * The maximum number of attempts. A send is retried if another process has recorded its message id concurrently, or
+     * if a partition has rolled over.
      */
     private static final int TRIES_MAX = 10;
 
@@ -102,7 +102,7 @@ public final class DeduplicatedSends {
     }
 
     private boolean store(Connection connection, List<Append> batch) throws SQLException {
-        // partitions with a retention of their own may stay on any of the log tables
+        // allow one extra try per log table, because partitions with their own retention may each use a different table
         for (int tries = 0; tries < TRIES_MAX + Dialect.LOG_TABLES; tries++) {
             List<Append> left =
                     batch.stream().filter(each -> !each.result().isDone()).toList();
@@ -172,7 +172,7 @@ public final class DeduplicatedSends {
     }
 
     /**
-     * Runs a send within the transaction of a connection, unless its id is in the window.
+     * Runs a send in the connection's transaction, unless the message id is already in the deduplication window.
      *
      * @param send inserts the message on that connection
      */
@@ -205,7 +205,7 @@ public final class DeduplicatedSends {
         }
     }
 
-    /** Runs a send that calls {@link #within} in a transaction of its own. */
+    /** Opens a transaction and runs the send in it. The send is expected to call {@link #within}. */
     public CompletableFuture<SendReceipt> inTransaction(SentId id, NewMessage message, Session.Work<SendReceipt> send) {
         CompletableFuture<SendReceipt> result = new CompletableFuture<>();
         return transactions.add(
@@ -214,7 +214,10 @@ public final class DeduplicatedSends {
                 result);
     }
 
-    /** Commits a half message, or deletes it if its id is in the window. Completes with false if it was decided before. */
+    /**
+     * Commits a half message, or deletes it if its id is already in the deduplication window. Completes with false if
+     * the message was already committed or rolled back.
+     */
     CompletableFuture<Boolean> commit(JdbcTopic topic, Partition partition, long seq, String idColumn) {
         SentId id = topic.sentId(idColumn);
         return transacting.submit(

@@ -45,8 +45,8 @@ public final class DelayedMessages {
     }
 
     /**
-     * Records that a message was rescheduled to an earlier time. This must precede the update of the due time.
-     * Otherwise a recall could find the row gone before the original due time, and report the delivered message as
+     * Records that a message was rescheduled to an earlier time. Call this before updating the due time. Without the
+     * record, a recall that finds the row gone before the original due time would report the delivered message as
      * cancelled.
      */
     private void markAdvanced(Connection connection, long seq) throws SQLException {

@@ -15,7 +15,7 @@ public record JdbcRecallHandle(long seq, long transaction, int partition, long d
     private static final int WORDS = 4;
 
     /**
-     * Returns a reserved handle: one that is issued before the message is sent, when it has neither a row nor a
+     * Returns a reserved handle. Such a handle is issued before the message is sent, so it names neither a row nor a
      * partition.
      */
     public static JdbcRecallHandle reserved(long dueMs, String id) {

@@ -18,7 +18,10 @@ final class LockedRows {
 
     private final Map<Long, Long> lockedSinceMs = new HashMap<>();
 
-    /** Returns whether every message outside {@code movable} has been locked long enough to be skipped. */
+    /**
+     * Returns whether all locked messages have been locked long enough to be skipped. A message counts as locked if it
+     * is not in {@code movable}.
+     */
     boolean maySkip(List<DueMessage> messages, Set<Long> movable, long nowMs) {
         lockedSinceMs.values().removeIf(sinceMs -> nowMs - sinceMs > FORGET_MS);
         boolean maySkip = true;

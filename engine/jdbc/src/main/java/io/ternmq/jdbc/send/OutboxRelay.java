@@ -37,7 +37,7 @@ public final class OutboxRelay {
     private static final long RETRY_MS = 20;
 
     /**
-     * How far before the due time of the last moved message each poll starts.
+     * How far each poll looks back, measured from the due time of the message that was moved last.
      *
      * <p>A row whose transaction commits late can have an earlier due time than rows that were already moved. Scanning
      * from the very beginning would find it, but is slow because the database must visit the deleted rows. So a normal
@@ -192,7 +192,7 @@ public final class OutboxRelay {
             if (moved > 0) {
                 return nowMs;
             }
-            // none of this page could be moved, because all its messages are being cancelled
+            // no message of this page could be moved, because all of them are being cancelled
             Due last = page.get(COUNT_MAX - 1);
             page = readPage(connection, last.dueMs(), last.message().seq());
         }

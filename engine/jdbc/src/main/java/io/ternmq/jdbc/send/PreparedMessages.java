@@ -92,7 +92,9 @@ public final class PreparedMessages {
         }
     }
 
-    /** Commits or rolls back a half message. Completes with false if it has been decided already. */
+    /**
+     * Commits or rolls back a half message. Completes with false if the message was already committed or rolled back.
+     */
     public CompletableFuture<Boolean> decide(Partition partition, long seq, String id, Decision decision) {
         String idColumn = NewMessage.idColumn(id);
         if (decision != Decision.COMMIT) {

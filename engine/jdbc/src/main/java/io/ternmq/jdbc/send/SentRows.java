@@ -49,7 +49,7 @@ public final class SentRows {
 
     /**
      * Returns the original sends of the ids that are still in their deduplication window, and deletes the expired ids.
-     * Fails instead of waiting for an application's transaction.
+     * Fails rather than wait if an application's transaction has locked one of the ids.
      */
     Map<SentId, FirstSend> find(Connection connection, Collection<SentId> ids) throws SQLException {
         Map<List<Long>, FirstSend> live = new HashMap<>();
@@ -102,9 +102,10 @@ public final class SentRows {
     }
 
     /**
-     * Records an id within a transaction, unless it is in its window. Waits for a transaction that is recording it.
+     * Records a message id within a transaction, unless the id is already in the deduplication window. Blocks while
+     * another transaction is recording the same id.
      *
-     * @return the first send of the id; empty if this is the first
+     * @return the original send if this one is a duplicate; otherwise empty
      */
     Optional<FirstSend> add(Connection connection, SentId id, int no, long offset) throws SQLException {
         String insert = "INSERT INTO tern_sent (high, low, until, no, pos) VALUES (?, ?, $now + ?, ?, ?)";
@@ -133,9 +134,9 @@ public final class SentRows {
     }
 
     /**
-     * Removes the id of a recalled delayed message from the deduplication window, so that it can be sent again.
+     * Removes the id of a recalled delayed message from the deduplication window, so that the id can be used again.
      *
-     * @param seq the key of the message in {@code tern_waiting}, with which its handle begins
+     * @param seq the key of the message in {@code tern_waiting}; its recall handle starts with this key
      */
     public void forgetDelayed(Connection connection, SentId id, long seq) throws SQLException {
         String delete = "DELETE FROM tern_sent" + KEY + " AND (handle LIKE ? OR handle LIKE ?)";

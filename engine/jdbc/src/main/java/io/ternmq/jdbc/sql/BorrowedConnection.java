@@ -49,8 +49,8 @@ public final class BorrowedConnection implements AutoCloseable {
     }
 
     /**
-     * Keeps PostgreSQL's driver from naming prepared statements, which do not survive a pooler in transaction mode.
-     * Closes the connection on failure.
+     * Makes PostgreSQL's driver use unnamed prepared statements, because named ones do not work behind a pooler in
+     * transaction mode. Closes the connection on failure.
      */
     public BorrowedConnection withUnnamedStatements() throws SQLException {
         return change(() -> {

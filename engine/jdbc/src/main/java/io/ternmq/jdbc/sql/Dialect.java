@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The database-specific SQL. Each operation takes a connection in auto-commit mode and runs as one transaction, during
- * which the database never waits for this process. Thread-safe.
+ * The database-specific SQL. Each operation takes a connection in auto-commit mode and runs as one transaction. The
+ * database never waits for this process in the middle of that transaction. Thread-safe.
  */
 public interface Dialect extends Statements {
 
-    /** The number of log tables; log N is stored in table N modulo this. */
+    /** The number of log tables; log number N is stored in table {@code N % LOG_TABLES}. */
     int LOG_TABLES = 8;
 
     /** The table name prefix used in the source code; replaced by the configured one. */
@@ -103,7 +103,8 @@ public interface Dialect extends Statements {
      * Appends messages.
      *
      * @param log the number of the partitions' current log
-     * @param messages at least one; in order within each partition; all or none have an id to record
+     * @param messages at least one; in order within each partition; either all of them have a deduplication id, or none
+     *     has
      * @return the first offset by partition; a partition that was deleted or has rolled over is absent, and its
      *     messages are not stored
      * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
@@ -153,7 +154,10 @@ public interface Dialect extends Statements {
         return false;
     }
 
-    /** Copies the owner's latest appended checkpoint into the claim row, before ownership changes. */
+    /**
+     * Copies the latest appended checkpoint into the partition's row in tern_claim. Called before the partition changes
+     * owner.
+     */
     default void mergeCheckpoint(Connection connection, int group, int part) throws SQLException {}
 
     /**

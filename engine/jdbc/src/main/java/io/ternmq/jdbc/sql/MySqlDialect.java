@@ -110,7 +110,7 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
                 + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS
                 + " WHERE c.name = 'move' FOR UPDATE SKIP LOCKED";
         List<Long> rows = query(connection, select, row -> row.getLong(1));
-        // Without a movable message, the only row is NULL, which is read as 0 and matches no key.
+        // If no message can be moved, the query returns a single NULL. It is read as 0, which matches no key.
         return rows.isEmpty() ? Optional.empty() : Optional.of(Set.copyOf(rows));
     }
 
@@ -158,8 +158,8 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     }
 
     /**
-     * Returns whether the claim still has the checkpoint's epoch, and thus whether the preceding update stored the
-     * checkpoint. Epochs only increase, so a claim that has this epoch now also had it during the update.
+     * Returns whether the preceding update stored the checkpoint. It did if the claim row still has the checkpoint's
+     * epoch, because epochs only increase.
      */
     private boolean hasEpoch(Connection connection, ClaimCheckpoint checkpoint) throws SQLException {
         String select = "SELECT 1 FROM tern_claim WHERE grp = ? AND part = ? AND epoch = ?";

@@ -44,8 +44,9 @@ final class MySqlProcedures extends MySqlDialect {
         }
 
         /**
-         * Starts the JSON array of one message with three numbers: the partition id, the partition's index among the
-         * partitions of the batch, and the message's index among the batch's messages for that partition.
+         * Starts the JSON array of one message with three numbers. The first is the partition id. The second is the
+         * index of that partition in the batch. The third is the index of the message within that partition's share of
+         * the batch.
          */
         StringBuilder add(StringBuilder json, int part) {
             int slot = slots.getOrDefault(part, 0);

@@ -19,7 +19,10 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
 
     private static final int ID_BYTES_MAX = 64;
 
-    /** Returns what the column {@code id} holds for a message id: the id, or a hash if it is too long for MySQL. */
+    /**
+     * Returns the value of the column {@code id} for a message id. An id that is too long for MySQL is replaced by its
+     * hash.
+     */
     public static String idColumn(String id) {
         return id.getBytes(UTF_8).length <= ID_BYTES_MAX
                 ? id
@@ -39,8 +42,8 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
     }
 
     /**
-     * Returns an upper bound on the size in a statement, where a character takes up to three bytes and driver escaping
-     * may double every byte.
+     * Returns an upper bound on this message's size in an SQL statement. A character takes up to three bytes, and the
+     * driver's escaping may double every byte.
      */
     public long encodedBytesMax() {
         return 2 * (2L * ROW_BYTES + 3L * props.length() + body.length);

@@ -28,8 +28,8 @@ final class PacketLimit {
     }
 
     /**
-     * Rejects messages that exceed the limit when encoded as MariaDB's driver encodes them. MySQL's Connector/J may
-     * need more bytes, but that driver rejects an oversized statement without sending it.
+     * Rejects messages that would exceed the limit in the encoding of MariaDB's driver. MySQL's Connector/J may need
+     * more bytes, but it rejects an oversized statement itself, without sending it.
      */
     void check(List<NewMessage> messages) {
         if (messages.stream().mapToLong(NewMessage::encodedBytesMax).sum() <= payloadBytesMax()) {

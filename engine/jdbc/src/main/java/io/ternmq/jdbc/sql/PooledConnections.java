@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares connections from the application's pool among all sessions.
  *
- * <p>This class always keeps one connection in reserve. Otherwise application threads could hold every connection of
- * the pool while they wait for a send, and deadlock with the engine. The reserve connection is exchanged for a new one
- * every second, so that the pool can retire it and does not report a leak. Further connections are borrowed while
- * sessions wait, and returned within about {@link #EXTRA_LOAN}.
+ * <p>This class always keeps one connection in reserve. Without the reserve, application threads could hold every
+ * connection of the pool while they wait for a send, and deadlock with the engine. The reserve connection is exchanged
+ * for a new one every second, so that the pool can retire it and does not report a leak. Further connections are
+ * borrowed while sessions wait, and returned within about {@link #EXTRA_LOAN}.
  *
  * <p>Thread-safe. Only the threads of this class block on the pool. Sessions queue in FIFO order and take whichever
  * connection is free first.
@@ -138,7 +138,10 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowed, 0L));
     }
 
-    /** Also discards the idle connections, since they lead to the same server and are probably broken too. */
+    /**
+     * Closes a broken connection. Also discards the idle connections, because they lead to the same server and are
+     * probably broken too.
+     */
     @Override
     public void discard(BorrowedConnection borrowed) {
         synchronized (this) {

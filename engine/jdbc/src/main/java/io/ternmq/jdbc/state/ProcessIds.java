@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Process ids. An id also encodes whether the process supports schema version 3, and whether it uses that version. */
+/** Process ids. An id also encodes whether its process supports schema version 3, and whether it uses that version. */
 public final class ProcessIds {
 
     private static final int RANDOM_CHARS = 12;
@@ -30,9 +30,9 @@ public final class ProcessIds {
     }
 
     /**
-     * Rejects a feature that previous releases would ignore.
+     * Rejects a feature if any running process has an older TernMQ release, which would ignore the feature.
      *
-     * @throws UnsupportedException naming their running processes
+     * @throws UnsupportedException naming those processes
      */
     public static void requireNoPreviousRelease(Connection connection, Dialect dialect, String feature)
             throws SQLException {

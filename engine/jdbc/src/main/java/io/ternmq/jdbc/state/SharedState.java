@@ -31,7 +31,10 @@ public final class SharedState {
         this.process = process;
     }
 
-    /** Lists the entries after a name, in the byte order of their names. An empty name starts at the first entry. */
+    /**
+     * Lists the entries whose names sort after {@code after}, in byte order. Pass an empty string to start at the first
+     * entry.
+     */
     public List<Entry> list(String space, String after, int countMax) {
         return call(space, connection -> rows.list(connection, space, after, countMax));
     }
@@ -42,7 +45,7 @@ public final class SharedState {
     }
 
     /**
-     * Changes a value atomically, and returns the new one. Empty stands for no entry.
+     * Changes a value atomically, and returns the new one. An empty Optional means that the entry does not exist.
      *
      * @param change runs on the session's thread and must not block; is repeated after a conflict or a lost connection
      */

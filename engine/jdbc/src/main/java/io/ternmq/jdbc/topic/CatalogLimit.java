@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.Locale;
 
 /**
- * Limits the topics and groups that the admin interface and HTTP create; an application's sends and consumers are
- * exempt. The limits are far below what one admin request can read, which leaves headroom for dead-letter topics and
- * concurrent creations.
+ * Limits how many topics and groups can be created through the admin interface and HTTP. Those that an application
+ * creates by sending or consuming are exempt. The limits are far below what one admin request can read, which leaves
+ * headroom for dead-letter topics and concurrent creations.
  */
 enum CatalogLimit {
     PARTITIONS("tern_part", 100_000),

@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public record Group(int id, String name, int attempts, Map<String, String> attributes) {
 
-    /** The attribute that is {@code true} while the group receives nothing. */
+    /** The attribute that is {@code true} while the group is paused. */
     public static final String PAUSED = "paused";
 
     /** The attribute that is {@code true} if the group leases the messages of an ordering group one at a time. */

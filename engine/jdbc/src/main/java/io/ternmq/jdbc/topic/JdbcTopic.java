@@ -48,12 +48,12 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
         return parts.get(selector.select(message, writablePartitions()).id());
     }
 
-    /** Returns whether each partition is one priority. */
+    /** Returns whether this is a priority topic, in which each partition holds the messages of one priority. */
     public boolean isPrioritized() {
         return Priority.isDeclared(attributes);
     }
 
-    /** Returns the partition of a prioritized topic for a message's priority property. */
+    /** Returns the partition for the given priority. Applies only to priority topics. */
     public JdbcPartition ofPriority(String priority) {
         return parts.get(Priority.queueId(priority, Math.min(writable, parts.size())));
     }

@@ -324,7 +324,7 @@ public final class JdbcTopics {
     /**
      * Creates or changes a group.
      *
-     * @param attempts the maximum number of deliveries of a message; 0 keeps it
+     * @param attempts the maximum number of deliveries of a message; 0 keeps the current value
      * @param attributes the attributes to change; an empty value removes one
      */
     public CompletableFuture<Group> putGroup(String name, int attempts, Map<String, String> attributes) {
@@ -346,7 +346,10 @@ public final class JdbcTopics {
                         })));
     }
 
-    /** Returns a group with its latest known settings; the group itself if it has been deleted. */
+    /**
+     * Returns the group with its latest known settings. Returns the argument if the group is not cached or has been
+     * deleted.
+     */
     public Group current(Group group) {
         Group cached = groups.get(group.name());
         return cached != null && cached.id() == group.id() ? cached : group;

@@ -22,10 +22,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts values between the API and the admin interface, which knows properties by their wire names. */
+/** Converts values between the API and the admin interface. The admin interface uses the wire names of properties. */
 final class AdminValues {
 
-    /** Later than any stored time, and far from overflowing a count of milliseconds. */
+    /** Later than any stored time, yet small enough not to overflow as epoch milliseconds. */
     static final Instant END = Instant.parse("9999-01-01T00:00:00Z");
 
     private AdminValues() {}

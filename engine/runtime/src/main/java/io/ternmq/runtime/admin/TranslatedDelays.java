@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** A topic's delayed messages through the admin interface. */
 record TranslatedDelays(AdminCalls calls, Converters converters, String topic) implements DelayedQueue {
 
-    /** The admin interface would take an empty name to mean all topics. */
+    /** Rejects an empty topic name, which the admin interface would read as "all topics". */
     TranslatedDelays {
         requirePresent("topic", topic);
     }

@@ -111,8 +111,8 @@ final class EngineSubscription implements Subscription {
     }
 
     /**
-     * Stops receiving. The result, to be passed to {@link #leave}, says whether the handlers finished within the close
-     * timeout.
+     * Stops receiving. The future tells whether the handlers finished within the close timeout; pass it to
+     * {@link #leave}.
      */
     CompletableFuture<Boolean> beginShutdown() {
         return beginShutdown(plan.options().closeTimeout());

@@ -69,8 +69,8 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     /**
-     * Called when the lease will no longer be renewed. If the lease lasts longer than {@code invisible} from now,
-     * shortens it to that time. Leases can be that long under a manual test clock.
+     * Called when the lease will no longer be renewed. Shortens the remaining lease time to at most {@code invisible}.
+     * A lease can be longer than that under a manual test clock.
      */
     synchronized void abandon(Duration invisible, Instant now) {
         if (lease.deadline().isAfter(now.plus(invisible))) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 final class InvisibleTime {
 
     /**
-     * The lease extension that is requested before a message is dead-lettered. The extension fails if another member
+     * A lease is extended by this duration before its message is dead-lettered. The extension fails if another member
      * has leased or acknowledged the message. In that case the message must not be dead-lettered.
      */
     static final Duration DEAD_LETTERING = Duration.ofSeconds(10);

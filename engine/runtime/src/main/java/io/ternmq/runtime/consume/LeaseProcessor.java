@@ -41,7 +41,7 @@ final class LeaseProcessor {
                     && !stopping.getAsBoolean()
                     && !messages.get(next).isExpired()) {
                 int end = Math.min(messages.size(), next + topic.countMax());
-                // An interrupt must not affect the next message.
+                // Stop after an interrupt, so that the interrupt does not affect the next message.
                 proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end))
                         && !Thread.currentThread().isInterrupted();
                 next = end;

@@ -5,9 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits how many messages a consumer holds. The limit is twice the number of messages that the handlers can process
- * at once, plus the number that they process in the time {@link #AHEAD} at their recent rate. Fast handlers thus never
- * wait for messages, and slow handlers withhold only a few messages from other members. Thread-safe.
+ * Limits how many messages a consumer holds. The limit has two parts. The fixed part is twice the number of messages
+ * that the handlers can process at once. The adaptive part is the number that they process within {@link #AHEAD} at
+ * their recent rate. Fast handlers thus never wait for messages, and slow handlers withhold only a few messages from
+ * other members. Thread-safe.
  */
 final class PrefetchBudget {
 
@@ -20,12 +21,15 @@ final class PrefetchBudget {
      */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** The fixed part of the limit exceeds the handlers' capacity by at most this many messages. */
+    /**
+     * Caps the spare messages in the fixed part of the prefetch limit, that is, those beyond what the handlers can
+     * process at once.
+     */
     static final int SPARE_MAX = 512;
 
     /**
-     * The maximum number of messages added to the limit based on throughput. Consumers with large receives use a higher
-     * value.
+     * High throughput raises the prefetch limit by at most this many messages. Consumers with large receives use a
+     * higher value.
      */
     static final int ADAPTIVE_MAX = 2_048;
 
@@ -82,7 +86,7 @@ final class PrefetchBudget {
         return count.get() > countMin;
     }
 
-    /** Starts the interval over which {@link #surplus} measures the pace. */
+    /** Starts the interval over which {@link #surplus} measures the handlers' throughput. */
     synchronized void startCheck(long nowNs) {
         checkedDone = receivedCount - count.get();
         checkedNs = nowNs;
@@ -90,7 +94,7 @@ final class PrefetchBudget {
 
     /**
      * Returns how many messages to release, and starts the next interval. The result is 0 unless the handlers have
-     * become so slow that the held messages would take longer than {@link #CHECK_INTERVAL}.
+     * become so slow that processing the held messages would take longer than {@link #CHECK_INTERVAL}.
      */
     synchronized int surplus(long nowNs) {
         int held = count.get();

@@ -23,9 +23,8 @@ record Responder(Engine engine, Converters converters, String group, RequestHand
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
     /**
-     * Runs the interceptor chain for a request and returns any failure to the caller. This method runs outside the
-     * interceptors, so that they see a handler's failure, and so that a failure of an interceptor reaches the caller
-     * too.
+     * Runs the interceptor chain for a request and returns any failure to the caller. This method wraps the
+     * interceptors. They therefore see a handler's failure, and their own failures also reach the caller.
      *
      * @param chain the interceptors, ending in {@link #handle}
      */

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue to which items are added in lists. They are still removed one by one, so that a slow item delays no
- * other, at the cost of one atomic increment each. Thread-safe.
+ * A FIFO queue to which items are added in lists. Items are removed one by one, so that a slow item delays no other.
+ * Each removal costs one atomic increment. Thread-safe.
  */
 final class RunQueue<P> {
     private final Queue<ItemRun<P>> runs = new ConcurrentLinkedQueue<>();

@@ -90,7 +90,7 @@ final class TopicLeasing implements TopicConsumption {
         this.plan = plan;
         this.topic = topic;
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
-        // Only a remote engine has such large receives, and its clock is never a manual one.
+        // Only a remote engine exceeds RECEIVE_MAX. It never has a manual clock, so its timer runs in real time.
         boolean isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
         this.workers = new Workers<>(
                 executor, plan.concurrency(), engine::nanoTime, new Work(), isBulk ? engine::schedule : null);
@@ -151,12 +151,16 @@ final class TopicLeasing implements TopicConsumption {
         }
     }
 
-    /** Returns the number of held messages at or below which another receive may start; negative if none may start. */
+    /**
+     * Returns a threshold: another receive may start if at most this many messages are held. Negative if no receive may
+     * start.
+     */
     private int dueAtCount() {
         if (receives.isEmpty()) {
             return budget.limit() / 2;
         }
-        // A second concurrent receive requires several handlers, because its response may overtake the first one.
+        // A second concurrent receive may overtake the first, so it is allowed only if handlers run concurrently
+        // anyway.
         return receives.size() == 1 && drainsBacklog && plan.concurrency() > 1 ? budget.limit() - 2 * receiveMax : -1;
     }
 

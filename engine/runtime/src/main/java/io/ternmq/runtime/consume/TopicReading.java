@@ -152,8 +152,8 @@ final class TopicReading implements TopicConsumption {
     }
 
     /**
-     * Stops a partition's loop. The partition can be restarted once the handlers of this loop and of all previous
-     * loops of the partition have finished, and the offset is committed.
+     * Stops a partition's loop. The partition can be restarted once its offset is committed and all its handlers have
+     * finished, including those of earlier loops.
      *
      * @param committer commits the offset
      */
@@ -190,8 +190,8 @@ final class TopicReading implements TopicConsumption {
     }
 
     /**
-     * Commits the offset set by the reset. Runs after the stopped loop has reported its last offset, so it overrides
-     * any offset committed since the reset.
+     * Commits the offset set by the reset. This commit runs after the stopped loop has reported its last offset, so it
+     * overwrites any offset committed since the reset.
      */
     private CompletableFuture<Void> commit(Partition partition, long offset) {
         options.positions().moved(partition, offset);

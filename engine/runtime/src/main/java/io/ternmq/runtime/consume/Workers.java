@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A worker runs until the queue is empty, and starts another worker if it finds several items queued. Fast items
  * thus share one thread wake-up, while slow items soon occupy all workers.
  *
- * <p>While items take under a microsecond, waking and contention cost more than further workers gain. With a timer, at
- * most two workers then run. If items become slow, the others start within {@link #FAST_PERIOD}.
+ * <p>If items take under a microsecond, extra workers cost more in wake-ups and contention than they gain. In that case
+ * at most two workers run, provided that a timer was supplied. If items become slow, more workers start within
+ * {@link #FAST_PERIOD}.
  *
  * <p>To be fair to other users of the executor, a worker periodically yields: it ends its turn and resubmits itself to
  * the executor. A worker also yields immediately after an interrupt, so that the interrupt does not affect the next
@@ -35,12 +36,12 @@ final class Workers<P> {
     static final Duration TURN = Duration.ofMillis(20);
 
     /**
-     * In each turn, the clock is read after every item until this many have run. After that it is read once per this
-     * many items.
+     * How many items a worker runs between clock reads. Until a turn has run that many items, the clock is read after
+     * every item.
      */
     private static final int CLOCK_EVERY = 8;
 
-    /** How long one turn of fast items limits the number of workers. */
+    /** After a worker has found the items to be fast, the number of workers stays limited for this long. */
     static final Duration FAST_PERIOD = Duration.ofMillis(5);
 
     private static final int FAST_WORKERS_MAX = 2;
@@ -70,7 +71,7 @@ final class Workers<P> {
         this(executor, countMax, nanoClock, work, null);
     }
 
-    /** @param timer schedules a task in real time; null to start workers however fast the items are */
+    /** @param timer schedules a task in real time; if null, the number of workers is not reduced for fast items */
     Workers(
             Executor executor,
             int countMax,
@@ -114,7 +115,10 @@ final class Workers<P> {
         }
     }
 
-    /** Returns whether enough workers run for fast items, in which case the question is asked again later. */
+    /**
+     * Returns whether to postpone starting another worker, because the items are fast and enough workers are running.
+     * If so, schedules another check.
+     */
     private boolean postponeWake() {
         if (timer == null || count.get() < FAST_WORKERS_MAX || nanoClock.getAsLong() - fastUntilNs >= 0) {
             return false;
@@ -246,7 +250,7 @@ final class Workers<P> {
 
     /**
      * The task with which a worker resubmits itself. If the executor runs the task directly on the submitting thread,
-     * the task returns at once and the worker continues. Otherwise the turns would nest on the stack.
+     * the task returns at once and the worker continues. This keeps the stack from growing with each turn.
      */
     private final class NextTurn implements Runnable {
 

@@ -59,8 +59,8 @@ public final class EscapingEngine implements Engine {
     private final @Nullable String[] plainTopics = new String[PLAIN_TOPIC_SLOTS];
 
     /**
-     * The subscribed topics that the application spelled in the stored form. Their retried messages use that spelling
-     * too.
+     * The subscribed topics whose names the application gave in escaped form. Retried messages of these topics report
+     * the escaped name too.
      */
     private final Map<String, String> writtenEscaped = new ConcurrentHashMap<>();
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The member of an {@link EscapingEngine}, if one of its names needs converting. */
+/** A group member of an {@link EscapingEngine}. Used only if a group or topic name needs converting. */
 record EscapingMember(GroupMember member, Spelling spelling) implements GroupMember {
     @Override
     public String name() {
@@ -35,7 +35,7 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
             if (failure != null) {
                 shown.completeExceptionally(failure);
             } else if (!shown.complete(leases.stream().map(spelling::shown).toList())) {
-                for (LeasedMessage lease : leases) { // if a release fails, the lease expires
+                for (LeasedMessage lease : leases) { // a failed release is ignored, because the lease will expire
                     var unusedRelease = member.release(lease);
                 }
             }

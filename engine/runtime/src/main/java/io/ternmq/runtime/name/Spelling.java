@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts the names in an engine's results. A topic that the application named keeps the application's spelling, even
- * if that is the stored form. Other names are unescaped.
+ * Converts the names in an engine's results. If the application named a topic, the result uses the application's
+ * spelling, even an escaped one. Other names are unescaped.
  *
  * @param written the names as the application wrote them, by stored name
  */
@@ -67,7 +67,10 @@ public record Spelling(Map<String, String> written) {
         return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
     }
 
-    /** Converts the message's names. The engine's message becomes the result's origin. */
+    /**
+     * Returns the message with its topic name as the application sees it. A converted message keeps the engine's
+     * message as its origin.
+     */
     public StoredMessage shown(StoredMessage message) {
         Partition partition = shown(message.partition());
         return partition.equals(message.partition())
@@ -85,7 +88,10 @@ public record Spelling(Map<String, String> written) {
                         message);
     }
 
-    /** Converts the lease's names. The engine's lease becomes the result's handle. */
+    /**
+     * Returns the lease with its topic name as the application sees it. The result keeps the engine's lease as its
+     * handle.
+     */
     LeasedMessage shown(LeasedMessage lease) {
         return new LeasedMessage(shown(lease.message()), lease.deadline(), lease);
     }

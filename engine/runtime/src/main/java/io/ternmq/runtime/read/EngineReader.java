@@ -39,8 +39,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     /**
-     * After this many consecutive reads that found only a few messages, the reader is tailing a stream. It then keeps a
-     * long poll open on each partition, instead of asking each in turn on every read.
+     * After this many consecutive reads that found only a few messages, the reader is assumed to have caught up. It
+     * then keeps a long poll open on each partition, instead of querying the partitions in turn on every read.
      */
     static final int TAILING_READS = 8;
 
@@ -117,10 +117,11 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         if (!paused.isEmpty()) {
             active.removeAll(paused);
         }
-        // Tailing saves round trips, which matters only for a remote engine (one with read-ahead).
+        // Keeping long polls open saves round trips. That matters only for a remote engine, which is one with
+        // read-ahead.
         boolean isTailing = caughtUpReads == TAILING_READS && !left.isZero() && engine.readAheadCount() > 0;
         int earlierReads = caughtUpReads;
-        caughtUpReads = 0; // reset first, so that a failed read ends tailing
+        caughtUpReads = 0; // reset the count first, so that a failed read stops the use of open long polls
         hasSeenBacklog = false;
         Collections.rotate(active, -turn++);
         if (!isTailing) {

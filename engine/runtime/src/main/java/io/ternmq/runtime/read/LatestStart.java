@@ -45,7 +45,8 @@ public final class LatestStart {
     }
 
     private CompletableFuture<Void> skipExisting(String topic) {
-        // Fetch the end offsets first, so that they cannot skip messages stored after another member has started.
+        // Fetch the end offsets before checking whether another member has started. In the reverse order, messages
+        // stored after that member's start could be skipped.
         return engine.readable(topic)
                 .thenCompose(partitions -> EachPartition.query(
                         partitions, partition -> engine.range(partition).thenApply(OffsetRange::end)))

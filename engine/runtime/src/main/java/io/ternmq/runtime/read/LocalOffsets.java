@@ -33,9 +33,9 @@ final class LocalOffsets implements ConsumerOffsetStore {
     }
 
     /**
-     * Returns the stored offset. If that offset is beyond the partition's end, it belongs to a deleted topic of the
-     * same name, and the partition's first offset is returned instead. The check is needed because readers are not
-     * notified when a topic is deleted.
+     * Returns the stored offset. An offset beyond the partition's end belongs to a deleted topic of the same name. In
+     * that case, returns the partition's first offset. The check is needed because readers are not notified when a
+     * topic is deleted.
      */
     @Override
     public CompletableFuture<OptionalLong> find(Partition partition) {

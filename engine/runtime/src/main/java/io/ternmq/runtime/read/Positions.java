@@ -154,7 +154,7 @@ public final class Positions {
 
     /**
      * Marks a partition as revoked, although its handlers may still be running. Until {@link #startOffset} is called
-     * for the partition again, its offset is committed only if no higher offset is already committed.
+     * for the partition again, a commit cannot lower the partition's committed offset.
      */
     public synchronized void revoke(Partition partition) {
         if (isShared) {
