@@ -69,11 +69,12 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private final Map<String, AlertRule> rules = new TreeMap<>();
     private final Map<String, ChannelNotifier> notifiers = new TreeMap<>();
     /**
-     * The channels whose secrets this node cannot decrypt yet. Their notifiers hold the channel without its secrets.
+     * The notification channels whose secrets this node cannot decrypt yet. Until then, each notifier has a copy of its
+     * channel without the secrets.
      */
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
-    /** The stored form of each channel, by which {@link #reload} recognizes a change. */
+    /** Each channel as last stored. {@link #reload} compares against this to detect changes. */
     private final Map<String, StoredChannel> loaded = new TreeMap<>();
 
     private final Map<String, AlertSilence> silences = new TreeMap<>();
@@ -178,7 +179,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
         // shards do not sample the backup age, and a leader with an older version could not decode this metric
         metrics.remove(AlertMetric.BACKUP_AGE);
-        // EXPIRING is sampled with the lag, so request the lag, which leaders with an older version can decode
+        // Leaders with an older version cannot decode EXPIRING. Request the lag instead, whose sample includes it.
         if (metrics.remove(AlertMetric.EXPIRING)) {
             metrics.add(AlertMetric.LAG_SECONDS);
         }
@@ -235,8 +236,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     }
 
     /**
-     * Sends a notification. Its firing alerts are first persisted as not yet notified, so that after a crash they are
-     * either sent again or reported as resolved.
+     * Sends a notification. Its firing alerts are first persisted as unsent. After a crash, each of them is therefore
+     * sent again or reported as resolved.
      */
     private void deliver(ChannelNotifier notifier, AlertNotification notification) {
         if (!notification.firing().isEmpty()) {
@@ -277,8 +278,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     }
 
     /**
-     * The outcome of a delivery attempt. An attempt that reached only some recipients counts as delivered, and also
-     * has a problem.
+     * The outcome of a delivery attempt. If only some recipients were reached, {@code isDelivered} is true and
+     * {@code problem} is set.
      */
     private record Attempt(boolean isDelivered, @Nullable String problem) {}
 
@@ -379,7 +380,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         return true;
     }
 
-    /** The server sends requests to the channel's address, so the caller must be at least an operator. */
+    /** Creates or updates a channel. Requires the operator role, because the server will send requests to its URL. */
     @Override
     public ChannelStatus putChannel(String name, ChannelChange change) {
         Channel channel = ChannelChanges.apply(change, name, find(name));

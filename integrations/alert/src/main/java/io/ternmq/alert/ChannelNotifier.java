@@ -109,7 +109,7 @@ final class ChannelNotifier {
         busy = false;
     }
 
-    /** Records a problem that needs no retry. */
+    /** Records a delivery error without scheduling a retry. */
     void report(String newProblem) {
         problem = newProblem;
     }

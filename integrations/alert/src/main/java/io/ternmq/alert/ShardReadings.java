@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Reads the metric sample of each shard. If a shard misses one response, its previous sample is reused. If it misses
- * two in a row, it counts as down, unless its leader runs an older version that cannot be sampled. Not thread-safe.
+ * Reads the metric sample of each shard. If a shard fails to respond once, its previous sample is reused. After two
+ * failures in a row, the shard counts as down, unless its leader's version is too old to be sampled. Not thread-safe.
  */
 final class ShardReadings {
     private final Map<String, Reading> last = new HashMap<>();

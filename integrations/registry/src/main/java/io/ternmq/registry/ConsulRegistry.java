@@ -20,10 +20,7 @@ final class ConsulRegistry implements Registry {
     /** How long a server stays critical before Consul deregisters it. This is the minimum that Consul supports. */
     private static final String DELETED_AFTER = "1m";
 
-    /**
-     * Consul extends the wait time of a blocking query by a random jitter of up to the wait time divided by this
-     * value.
-     */
+    /** Consul adds a random jitter of up to 1/16 to the wait time of a blocking query. */
     private static final int WAIT_SPREAD = 16;
 
     private static final int NOT_FOUND = 404;
@@ -125,7 +122,7 @@ final class ConsulRegistry implements Registry {
 
     private Response awaitChange(String target, Duration waitMax) throws IOException, InterruptedException {
         long known = index;
-        index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index
+        index = 0; // stays 0 if the request fails, because Consul may have lost its data and reset its index
         Request request = known == 0
                 ? new Request(GET, target, headers, "")
                 : new Request(

@@ -63,7 +63,7 @@ public final class Discovery implements AutoCloseable {
                                     new IOException("no server that this client may see is registered at " + address))
                             : CompletableFuture.completedFuture(found));
         } catch (IOException | RuntimeException problem) {
-            // If no servers are known, the caller gets the error, so it need not be logged.
+            // Log only if servers are known. While none are known, the caller receives the error instead.
             if (isKnown() && outage.begins(problem)) {
                 LOG.warn(
                         "Server lookup at {} failed, retrying and using the last known servers: {}",
@@ -78,7 +78,7 @@ public final class Discovery implements AutoCloseable {
         return known.isDone() && !known.isCompletedExceptionally();
     }
 
-    /** Publishes a result, but never replaces known servers with a failure. */
+    /** Makes a lookup result visible to callers. A failure never replaces a known server list. */
     private void publish(CompletableFuture<List<ServiceInstance>> result) {
         CompletableFuture<List<ServiceInstance>> before = known;
         if (!result.isCompletedExceptionally() || !isKnown()) {

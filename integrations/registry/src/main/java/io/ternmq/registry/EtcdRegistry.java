@@ -94,7 +94,7 @@ final class EtcdRegistry implements Registry {
     /** Returns the values of a key range. Every call after the first waits until they have changed. */
     private List<String> values(Map<String, Object> range, Duration waitMax) throws IOException, InterruptedException {
         long known = revision;
-        revision = 0; // reset in case the request fails: an etcd that has lost its data restarts its revision
+        revision = 0; // stays 0 if the request fails, because etcd may have lost its data and reset its revision
         if (known > 0) {
             awaitChange(range, known, waitMax);
         }
@@ -119,7 +119,7 @@ final class EtcdRegistry implements Registry {
         }
     }
 
-    /** Returns the key range of the prefix, which ends at the prefix with its last byte incremented. */
+    /** Returns the range of all keys with the prefix. The range end is the prefix with its last byte incremented. */
     private Map<String, Object> all() {
         char last = prefix.charAt(prefix.length() - 1);
         return Map.of(

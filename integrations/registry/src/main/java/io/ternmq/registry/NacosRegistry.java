@@ -35,7 +35,7 @@ final class NacosRegistry implements Registry {
     private static final String V3_NO_INSTANCE = "21003";
     private static final String V3_NO_CONFIG = "20004";
     private static final String V1_NO_INSTANCE = "20404";
-    /** Distinguishes a missing configuration from a missing API, since both have the status 404. */
+    /** The v1 response text for a missing configuration. The status 404 alone could also mean a missing API. */
     private static final String V1_NO_CONFIG = "config data not exist";
 
     private static final Set<Integer> NO_SUCH_API = Set.of(404, 410, 501);
@@ -67,8 +67,8 @@ final class NacosRegistry implements Registry {
                 "preserved.heart.beat.interval",
                 Long.toString(timeToLive.toMillis() / RegistryRegistration.RENEWALS_PER_TTL));
         metadata.put("preserved.heart.beat.timeout", timeToLiveMs);
-        // Let Nacos delete the instance as soon as it is unhealthy. If no instance is healthy, Nacos lists the
-        // unhealthy ones as healthy.
+        // Make Nacos delete an unhealthy instance at once. If such instances were kept, Nacos would report them as
+        // healthy whenever no healthy instance is left.
         metadata.put("preserved.ip.delete.timeout", timeToLiveMs);
         Map<String, String> parameters = parameters(instance);
         parameters.put("enabled", Boolean.toString(instance.isReady()));

@@ -9,8 +9,8 @@ final class RegistryOutage {
     private @Nullable Class<?> kind;
 
     /**
-     * Records a failure and returns whether to log it. A failure is logged if it is the first of an outage, or if the
-     * registry has changed from being unreachable to rejecting requests or the reverse.
+     * Records a failure and returns whether to log it. The first failure of an outage is logged, and so is each change
+     * between "unreachable" and "request rejected".
      */
     boolean begins(Exception problem) {
         Class<?> newKind =

@@ -109,7 +109,7 @@ public final class RegistryRegistration implements AutoCloseable {
             registry.remove(last);
         } catch (RegistryRejectedException rejected) {
             LOG.debug(
-                    "Deregistration from {} was rejected; the server is no longer registered there", address, rejected);
+                    "Deregistration from {} was rejected; assuming that the entry is already gone", address, rejected);
         } catch (IOException | RuntimeException problem) {
             LOG.info(
                     "Deregistration from {} failed; the server stays listed until its TTL expires: {}",

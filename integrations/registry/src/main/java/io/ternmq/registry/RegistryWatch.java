@@ -18,7 +18,7 @@ final class RegistryWatch implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    /** @param atEnd runs last on the thread, to release the registry */
+    /** @param atEnd runs just before the thread exits, to close the registry client */
     RegistryWatch(String name, Poll poll, Runnable atEnd) {
         thread = new Thread(() -> run(poll, atEnd), name);
         thread.setDaemon(true);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * A registry in ZooKeeper. A server is the ephemeral node {@code /SERVICE/HOST:PORT} with an {@link InstanceJson}, and
  * the time to live is the session timeout.
  *
- * <p>With credentials, only their user may change the nodes created here, or list the service's node. The entries
- * themselves are readable, so that the ACL of the service's node alone decides who can discover servers.
+ * <p>If credentials are configured, only that user may change the created nodes or list the service's entries. The
+ * entries themselves are readable, so that the ACL of the service's node alone decides who can discover servers.
  */
 final class ZooKeeperRegistry implements Registry {
 
@@ -146,7 +146,7 @@ final class ZooKeeperRegistry implements Registry {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
-    /** Waits until a watch of the previous call fires, then runs a call that sets new watches. */
+    /** Waits until a watch set by the previous read fires. Then runs {@code read}, which sets new watches. */
     private <T> T watch(Duration waitMax, Call<T> read) throws IOException, InterruptedException {
         if (isWatching) {
             boolean unused = events.tryAcquire(waitMax.toMillis(), TimeUnit.MILLISECONDS);

@@ -24,7 +24,7 @@ final class ZooKeeperSession implements AutoCloseable {
     private final Runnable onEvent;
     private final List<Path> files = new ArrayList<>();
     private final ZooKeeper client;
-    /** Released while the client is connected, or once the session has ended for good. */
+    /** This latch is open while the client is connected, and after the session has ended permanently. */
     private volatile CountDownLatch settled = new CountDownLatch(1);
 
     /** @param onEvent called on ZooKeeper's thread when a watch fires or the connection changes */
@@ -59,7 +59,10 @@ final class ZooKeeperSession implements AutoCloseable {
         return config;
     }
 
-    /** ZooKeeper takes keys only from files. Their password is random and stays in memory. */
+    /**
+     * Writes the key store to a temporary file, because ZooKeeper reads keys only from files. The file's password is
+     * random and stays in memory.
+     */
     private void addStore(ZKClientConfig config, String property, @Nullable KeyStore store, String password)
             throws IOException {
         if (store == null) {
@@ -96,7 +99,7 @@ final class ZooKeeperSession implements AutoCloseable {
         return settled.await(timeout.toMillis(), TimeUnit.MILLISECONDS) && !isOver() ? client : null;
     }
 
-    /** Ends the session, which deletes its ephemeral nodes. May consume an interrupt. */
+    /** Ends the session, which deletes its ephemeral nodes. May clear the thread's interrupt flag. */
     @Override
     public void close() {
         try {

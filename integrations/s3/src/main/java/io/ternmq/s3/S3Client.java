@@ -42,7 +42,7 @@ final class S3Client {
     private final S3Signature signature;
     private final EpochClock clock;
 
-    /** An object in a listing. Its modification time is by the storage server's clock. */
+    /** An object in a listing. The modification time comes from the storage server's clock. */
     record Listed(String name, long bytes, Instant modified) {}
 
     /**

@@ -48,7 +48,7 @@ final class S3Store implements BackupStore {
     @Override
     public Closeable lock() throws IOException {
         String own = LOCK + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        client.list(LOCK); // fails if the bucket is missing, which some servers would create on a write
+        client.list(LOCK); // checks that the bucket exists; on some servers a write would create it
         renewedMs = clock.time();
         client.put(own, new byte[0], 0);
         try {

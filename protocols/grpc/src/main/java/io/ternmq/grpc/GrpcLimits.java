@@ -11,8 +11,8 @@ package io.ternmq.grpc;
  * @param metadataBytesMax the maximum size of a call's headers; larger ones fail the call
  * @param inboundBytesMax the maximum total size of in-flight requests, including partly received ones; the connection
  *     that exceeds it is closed
- * @param busyBytesMax the in-flight request bytes above which sends get 'too many requests'
- * @param outboundBytesMax the bytes not yet read by clients above which receives get 'too many requests'
+ * @param busyBytesMax sends get 'too many requests' while in-flight requests exceed this size
+ * @param outboundBytesMax receives get 'too many requests' while clients have more unread bytes than this
  * @param sessionsMax the maximum number of clients with a telemetry stream
  * @param roleCharsMax the maximum total length of the topics, groups and filters that those clients declare
  * @param stalledMs how long a client may leave a response unread before it is disconnected

@@ -209,8 +209,8 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Closes the current and future connections of this leadership, so that clients fail over to another node. Later
-     * responses are discarded. Non-blocking; callable from any thread.
+     * Closes all connections and rejects new ones, so that clients fail over to another node. Later responses are
+     * discarded. Non-blocking; callable from any thread.
      */
     public void disconnectClients() {
         isAccepting = false;
@@ -246,7 +246,7 @@ public final class GrpcServer implements AutoCloseable {
         GrpcConnection connection =
                 new GrpcConnection(channel, loop, throttles, memory.newShare(), node.authentication());
         connections.put(connection, true);
-        // in case the rate changed before the connection was registered
+        // set the rate again, in case it has just changed
         throttles.setSendRate(sendRate, node.clock().time());
         boolean isCharged = node.memory().chargeConnection(CONNECTION_BYTES) == null;
         if (!isCharged) {

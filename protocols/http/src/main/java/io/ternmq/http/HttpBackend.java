@@ -12,10 +12,10 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server's dependencies on the queue that it serves.
+ * The services that the HTTP server needs from the TernMQ instance.
  *
  * @param clock the wall clock, for message timestamps
- * @param time the queue's time, against which relative times are resolved
+ * @param time the instance's clock, used to resolve relative times
  * @param offload runs work that is too slow for an event loop
  * @param sessionSecret the key for session cookies, if all servers of the queue share one; otherwise null
  */

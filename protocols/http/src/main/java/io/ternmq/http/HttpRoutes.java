@@ -41,9 +41,9 @@ final class HttpRoutes {
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
     /**
-     * The header that older nodes, which predate the inter-node RPC, put on HTTP requests meant for a single shard.
-     * Such requests are rejected with a status that the older node interprets as "no leader". This keeps that node
-     * from mistaking a response for all shards for the response of one shard, and from storing a message twice.
+     * Nodes of an older version use this header to address a single shard over HTTP. This version rejects such requests
+     * with a status that means "no leader" to the older node. If the request were served, the response would cover all
+     * shards instead of one, or a message could be stored twice.
      */
     static final String LEGACY_SHARD_HEADER = "Tern-Shard-Pass";
 

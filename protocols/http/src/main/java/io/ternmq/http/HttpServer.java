@@ -95,8 +95,8 @@ public final class HttpServer implements AutoCloseable {
     private static final long BIND_S_MAX = 10;
     private static final long DRAIN_S_MAX = 1;
     /**
-     * Generous, because class loading can block an event loop for a long time on a busy machine, and an abandoned
-     * close leaves the ports bound.
+     * The close timeout in seconds. It is long because class loading can block an event loop on a busy machine, and a
+     * timeout leaves the ports bound.
      */
     private static final long CLOSE_S_MAX = 60;
 
@@ -117,7 +117,7 @@ public final class HttpServer implements AutoCloseable {
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
     private final List<Integer> ports = new ArrayList<>();
-    /** Null until the first request, and for a queue without shards. */
+    /** Null until the first request. Always null for a backend without shards. */
     private volatile @Nullable FastPathContext fastPathContext;
 
     /**
@@ -386,8 +386,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Closes the connections that this node serves itself rather than diverts to another node, so that their clients
-     * reconnect. Does not block.
+     * Closes the connections that this node serves, so that their clients reconnect. Connections proxied to another
+     * node stay open. Does not block.
      */
     public void disconnectClients() {
         for (Channel connection : connections) {

@@ -93,7 +93,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /**
-     * Serves the metadata shard until {@link #resign}, and binds the ports unless they are bound.
+     * Serves MQTT clients from the metadata shard until {@link #resign} is called. Binds the ports if necessary.
      *
      * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */

@@ -14,8 +14,8 @@ import java.util.function.Function;
 
 /**
  * Reads partitions without waiting for messages. While a partition has a backlog, its next batch is prefetched. Once
- * the caller starts on a prefetched batch, two batches are prefetched. A partition holds at most three responses. Not
- * thread-safe.
+ * the caller starts on a prefetched batch, two batches are prefetched. At most three responses are buffered per
+ * partition. Not thread-safe.
  */
 final class ReadAhead {
 
@@ -43,7 +43,7 @@ final class ReadAhead {
         this.fetchCount = fetchCount;
     }
 
-    /** Blocks for the response. */
+    /** Returns the requested messages, blocking until they have been fetched. */
     ReadResponse read(ReadRequest request) {
         Fetched ahead = fetched.remove(request.partition());
         if (ahead == null || ahead.offset() != request.offset()) {
@@ -53,8 +53,8 @@ final class ReadAhead {
         if (!ahead.buffered().messages().isEmpty() || following.isEmpty()) {
             return take(request, ahead.buffered(), following);
         }
-        // A prefetched empty response or failure may be stale by now, so read again. Use that response's next offset,
-        // because it may reflect an offset reset.
+        // If the prefetch failed or returned no messages, that result may be stale, so read again. After an empty
+        // response, continue at its next offset, because the offset may have been reset.
         var empty = new ReadResponse(List.of(), request.offset());
         ReadResponse response = Awaiting.get(following.get(0).exceptionally(failure -> empty));
         if (response.messages().isEmpty()) {
@@ -78,7 +78,7 @@ final class ReadAhead {
         return response.messages().size() >= BACKLOG_COUNT_MIN;
     }
 
-    /** Requests the messages after a response, if it shows a backlog. Callable from any thread. */
+    /** Requests the next batch if the given response indicates a backlog. Callable from any thread. */
     private CompletableFuture<ReadResponse> prefetch(ReadRequest request, ReadResponse previous) {
         return isBacklog(previous)
                 ? send(at(request, previous.nextOffset(), fetchCount))

@@ -132,7 +132,7 @@ public final class EngineProducer implements Producer {
     @Override
     public void sendOneWay(Message message) {
         OutgoingMessage out = messagePreparer.of(message, plan);
-        if (resource != null) { // send synchronously: the caller must know if the transaction lacks the message
+        if (resource != null) { // send synchronously: a failure must reach the transaction's owner
             SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
@@ -205,7 +205,7 @@ public final class EngineProducer implements Producer {
             prepared = true;
             return new EngineTransaction(half, work);
         } finally {
-            if (!prepared) { // if the message was stored anyway, the checker resolves it
+            if (!prepared) { // if the message was stored despite the failure, a transaction check resolves it
                 work.end();
             }
         }

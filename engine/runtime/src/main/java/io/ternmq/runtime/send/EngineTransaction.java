@@ -8,8 +8,8 @@ import io.ternmq.runtime.message.Awaiting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open transaction on a half message. Once a decision has been attempted it cannot be reversed, because an
- * attempted commit means that the local transaction has succeeded.
+ * An open transaction on a half message. Once commit or rollback has been attempted, the opposite call is not allowed.
+ * Even a failed commit means that the local transaction has succeeded.
  */
 public final class EngineTransaction implements Transaction {
 

@@ -40,7 +40,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
     private final Dispatch<T> dispatch;
     private final long startNanos;
 
-    /** A separate object, so that an application that retains the future does not retain the message. */
+    /** The future is separate from this object, so that holding the future does not keep the message in memory. */
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     private Executor steps;
@@ -65,8 +65,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
     }
 
     /**
-     * Tells the instance not to wait for this send when it closes. Used for requests, which complete only when a reply
-     * arrives.
+     * Lets the TernMQ instance close without waiting for this send. Used for request-reply, where a send completes only
+     * when its reply arrives.
      */
     SendAttempts<T> notBlockingClose() {
         blocksClose = false;

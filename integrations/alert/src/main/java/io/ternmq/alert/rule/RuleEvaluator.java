@@ -85,8 +85,7 @@ public final class RuleEvaluator {
     }
 
     /**
-     * Returns the violations of a backup-age rule. A scheduled backup may be late by a twelfth of its interval without
-     * violating the rule.
+     * Returns the violations of a backup-age rule. A scheduled backup may be late by up to 1/12 of the backup interval.
      */
     public List<RuleViolation> evaluate(AlertRule rule, BackupAdmin.BackupStatus backups, long nowMs) {
         if (backups.failure() != null) {
@@ -148,7 +147,10 @@ public final class RuleEvaluator {
         return found;
     }
 
-    /** Fires for an abandoned group too, because this is the last warning before it loses messages. */
+    /**
+     * Finds the groups whose unconsumed messages will soon expire. Includes abandoned groups, because this is their
+     * last warning.
+     */
     private List<RuleViolation> expiring() {
         List<RuleViolation> found = new ArrayList<>();
         lags().forEach((group, lag) -> found.add(new RuleViolation(

@@ -4,8 +4,7 @@ package io.ternmq.alert.rule;
  * A current violation of a rule.
  *
  * @param subject the group, topic or schedule; {@link #SERVER} for the server itself
- * @param canStartAlert whether this may start a new alert; false for an abandoned group, which only keeps an existing alert
- *     firing
+ * @param canStartAlert false if this violation may only keep an existing alert firing, as for an abandoned group
  */
 public record RuleViolation(String subject, long value, String text, boolean canStartAlert) {
     public static final String SERVER = "server";

@@ -40,10 +40,7 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
                 .build();
     }
 
-    /**
-     * Returns whether the request is the placeholder that the marshaller returns instead of a request with too many
-     * fields.
-     */
+    /** Returns whether the request had too many fields, so that the marshaller replaced it with a placeholder. */
     static <Q> boolean isRejected(MethodDescriptor<Q, ?> method, Q request) {
         return method.getRequestMarshaller() instanceof BoundedRequestMarshaller<Q> bounded
                 && bounded.rejected == request;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * exceeds the limit is closed, because many never-completed requests could otherwise exhaust the memory. Thread-safe.
  */
 public final class InboundBytes extends ServerStreamTracer.Factory {
-    /** A request up to this size does not close its connection when the memory budget is exhausted. */
+    /** When the memory budget is exhausted, only requests larger than this get their connection closed. */
     private static final int SMALL_REQUEST_BYTES = 4 * 1024;
 
     private final AtomicLong bytes = new AtomicLong();

@@ -25,7 +25,7 @@ public final class UnreadResponse {
 
     void checkTimeout(long passedMs, long maxMs) {
         unreadMs += passedMs;
-        // Strictly greater, because the first interval was only partial.
+        // Use > rather than >=, because the first check counts a full interval although only part of it had passed.
         if (unreadMs > connection.memory().stallTimeoutMs(maxMs)) {
             connection.close();
         }

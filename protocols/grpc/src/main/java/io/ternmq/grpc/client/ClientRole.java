@@ -36,7 +36,7 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
         return role;
     }
 
-    /** Returns the total length of its names and filters, as a rough measure of memory use. */
+    /** Returns the total length of the topic names, group name and filters, as a rough measure of memory use. */
     long chars() {
         long chars = group.map(String::length).orElse(0);
         chars += topics.stream().mapToLong(String::length).sum();
@@ -47,7 +47,7 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
         return chars;
     }
 
-    /** Returns the estimated heap size of its names and subscriptions, in bytes. */
+    /** Returns the estimated heap size of the client's topic names, group name and subscriptions, in bytes. */
     long heapBytes() {
         long bytes =
                 topics.stream().mapToLong(topic -> TOPIC_BYTES + topic.length()).sum();

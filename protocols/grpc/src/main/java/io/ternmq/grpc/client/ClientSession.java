@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client with an open telemetry stream, and its declared settings. Thread-safe. */
 public final class ClientSession implements DuplexConnection {
-    /** Maximum number of undeclared transaction topics tracked per client. */
+    /** Maximum number of topics tracked per client because the client sent transactional messages to them. */
     static final int TRANSACTION_TOPICS_MAX = 1_024;
 
     private final TelemetryStream stream;

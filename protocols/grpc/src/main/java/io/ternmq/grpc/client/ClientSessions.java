@@ -11,7 +11,7 @@ public final class ClientSessions {
     private final int countMax;
     private final long roleCharsMax;
 
-    /** @param roleCharsMax the maximum total length of their names and filters */
+    /** @param roleCharsMax the maximum total length of the topic names, group names and filters of all sessions */
     public ClientSessions(int countMax, long roleCharsMax) {
         this.countMax = countMax;
         this.roleCharsMax = roleCharsMax;
@@ -28,7 +28,7 @@ public final class ClientSessions {
         return byId.put(session.member().clientId(), session);
     }
 
-    /** Returns whether the limits allow this client with that many additional characters of names and filters. */
+    /** Returns whether the client's session fits the limits if its names and filters grow by {@code moreChars}. */
     boolean hasCapacity(String clientId, long moreChars) {
         boolean hasSlot = byId.size() < countMax || byId.containsKey(clientId);
         return hasSlot && roleChars.get() + moreChars <= roleCharsMax;

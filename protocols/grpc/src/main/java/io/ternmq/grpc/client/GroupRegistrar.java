@@ -17,8 +17,8 @@ public final class GroupRegistrar {
     }
 
     /**
-     * Joins or renews all of the client's groups, because a heartbeat timeout in one group removes the client from
-     * every group.
+     * Adds or renews the client's membership in all of its groups. All must be renewed, because a heartbeat timeout in
+     * one group removes the client from every group.
      */
     void join(ClientSession session) {
         ClientRole role = session.role();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the telemetry stream that each client keeps open. It carries the settings exchange and server-to-client
- * commands. A client without one counts as offline.
+ * commands. A client without such a stream counts as offline.
  */
 public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand, TelemetryCommand> {
     /** Maximum size of settings, which are parsed whole and echoed in the response. */

@@ -55,7 +55,7 @@ public final class MessageConverter {
         return (record.sysFlag() & SysFlag.COMPRESSED) != 0;
     }
 
-    /** Converts a record for a consumer that receives from the given topic by lease. */
+    /** Converts a record for delivery under a lease. The consumer sees it as a message of the given topic. */
     public Message received(MessageRecord record, String topic, Delivery delivery) {
         Map<String, String> properties = propertiesOf(record);
         SystemProperties.Builder system = system(record, properties)
@@ -89,7 +89,7 @@ public final class MessageConverter {
         if (half > 0 && properties.containsKey(PropertyNames.TRANSACTION_ID)) {
             properties.put(
                     PropertyNames.TRANSACTION_ID,
-                    // Replace the stored id with the gRPC form; other protocols use the message id.
+                    // The stored transaction id is the message id. gRPC uses the log position instead.
                     TransactionId.encode(half));
         }
         return properties;

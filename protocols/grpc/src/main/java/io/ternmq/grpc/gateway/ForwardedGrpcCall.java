@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A client's call with one request, as it is forwarded to one or several shards. The shards' calls inherit its deadline
- * and its cancellation. Confined to the client's event loop.
+ * Forwards a client's single-request call to one or several shards. The forwarded calls inherit the deadline and
+ * cancellation of the client's call. Confined to the client's event loop.
  */
 final class ForwardedGrpcCall<Q, R extends Message> {
 
@@ -60,8 +60,8 @@ final class ForwardedGrpcCall<Q, R extends Message> {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
         start(shard, request, responses -> {
-            // If messages with auto-renewed leases are lost, close the connection. Only then does the shard stop
-            // renewing them.
+            // If the client never reads a response with auto-renewed leases, close its connection. The shard keeps
+            // renewing those leases for as long as the connection is open.
             Runnable onLost = responses.stream().anyMatch(isRenewed) ? call.connection()::close : () -> {};
             long bytes =
                     responses.stream().mapToLong(Message::getSerializedSize).sum();

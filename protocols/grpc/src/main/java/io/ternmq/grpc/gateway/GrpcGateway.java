@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Picks the shard of each gRPC call at the external address. Thread-safe. */
+/** Routes each gRPC call that arrives at the cluster's external address to a shard. Thread-safe. */
 public final class GrpcGateway {
 
     /** The protocol name of the gateway's tunnels. */
@@ -117,8 +117,8 @@ public final class GrpcGateway {
 
     /**
      * Picks the shard for a send, because the request does not say which queue the client chose. An ordering key always
-     * maps to the same shard, which forwards the message if the topic's partitioner requires it. Otherwise the message
-     * id decides, so that a retry reaches the same shard and is deduplicated.
+     * maps to the same shard, which forwards the message if the topic's partitioner requires it. Without an ordering
+     * key, the message id selects the shard, so that a retry reaches the same shard and is deduplicated.
      */
     private void send(ForwardedGrpcCall<SendMessageRequest, SendMessageResponse> call, SendMessageRequest request) {
         if (inbound.isBusy()) {

@@ -59,7 +59,8 @@ final class ShardChannels {
     /** @throws CallRejectedException if there is no memory for a new channel, or the client has disconnected */
     <Q, R> ClientCall<Q, R> newCall(int shard, MethodDescriptor<Q, R> method) {
         ManagedChannel channel = channels[shard];
-        // A failed channel rejects calls until its backoff ends, whereas a new one waits for the next leader.
+        // Replace a failed channel, which would reject calls until its backoff ends. A new channel waits for the next
+        // leader instead.
         if (channel == null || channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             close(shard);
             channel = open(shard);

@@ -9,13 +9,16 @@ public final class ReceiveLimits {
 
     /** Maximum decompressed bytes per response, unless the first message alone is larger. */
     static final int DECOMPRESSED_BYTES_MAX = 512 * 1024;
-    /** Maximum compressed bytes that an event loop decompresses per response. More is left to a reader thread. */
+    /**
+     * Maximum compressed bytes that an event loop decompresses per response. Larger responses are built on a reader
+     * thread.
+     */
     static final int EVENT_LOOP_DECOMPRESS_BYTES_MAX = 16 * 1024;
 
     /** A long poll ends this long before the call's deadline. */
     static final long DEADLINE_MARGIN_MS = 200;
     /**
-     * How long before the call's deadline a long poll ends if the request has no long-poll timeout. This is half of
+     * If a request has no long-poll timeout, its long poll ends this long before the call's deadline. This is half of
      * the official clients' request timeout, as in RocketMQ's proxy.
      */
     static final long DEFAULT_WAIT_DEADLINE_MARGIN_MS = 1_500;

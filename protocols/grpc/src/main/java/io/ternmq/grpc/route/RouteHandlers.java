@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Handles route and assignment queries. Responses use the endpoints that the client connected to, if it sends them. */
+/**
+ * Handles route and assignment queries. If a request names the endpoints that the client connected to, the response
+ * advertises those endpoints.
+ */
 public final class RouteHandlers {
     /** Stands for all queues of a topic. */
     private static final int ANY_QUEUE = -1;

@@ -59,7 +59,7 @@ public final class SendHandler {
                 .map(message -> message.getSystemProperties().getMessageId())
                 .toList();
         ClientSession producer = isHalf ? sessions.get(grpcCall.id()) : null;
-        if (producer != null) { // clients need not declare their topics
+        if (producer != null) { // register for transaction checks, even if the client never declared this topic
             registrar.addTransactionTopic(producer, topic);
         }
         var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), messaging.timeMs());

@@ -10,7 +10,7 @@ import org.agrona.concurrent.EpochClock;
  * responses, its sends are rejected. Called on the call's event loop.
  */
 final class SendRateLimiter {
-    /** How far a connection may run ahead of its rate before sends are rejected. */
+    /** Sends are rejected once the rate limit would delay their responses by more than this. */
     static final long AHEAD_MS_MAX = 1_000;
 
     private final EpochClock clock;
@@ -19,7 +19,7 @@ final class SendRateLimiter {
         this.clock = clock;
     }
 
-    /** @throws CallRejectedException if the connection is too far ahead */
+    /** @throws CallRejectedException if the connection exceeds its send rate by too much */
     void check(GrpcCall<?> grpcCall) {
 
         if (waitMs(grpcCall) > AHEAD_MS_MAX) {

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves TLS and plaintext on one port, chosen by the client's first byte. gRPC's public API allows only TLS or only
- * plaintext on a port, so this class uses three of gRPC's {@code Internal…} classes. Other servers rely on those
- * classes too.
+ * plaintext on a port, so this class uses three of gRPC's {@code Internal…} classes.
  */
 public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The content type (first byte) of a TLS handshake record. */

@@ -15,7 +15,7 @@ public final class ClusterResource {
 
     private ClusterResource() {}
 
-    /** Whether topics are advertised to producers. */
+    /** Whether the server advertises its topics to producers as writable. */
     public record Writes(boolean offered) {}
 
     public static List<Operation> operations() {

@@ -57,7 +57,8 @@ public final class EventResource {
 
     private void listen(HttpCall call) {
         Stream stream = new Stream(call);
-        // Marks the parameter as read, so that the next line accepts it. Each event reads it again to select the shard.
+        // Read the parameter now, because unread parameters are rejected. Its value is used later, to select the shard
+        // for each event.
         String unusedBroker = call.get(HttpCall.BROKER);
         call.requireParametersRead();
         if (call.isHead()) {

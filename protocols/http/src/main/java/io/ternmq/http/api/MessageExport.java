@@ -62,8 +62,8 @@ final class MessageExport {
     }
 
     /**
-     * Starts the download. The first page is read before the response starts, so that an error can still be returned
-     * as a problem.
+     * Starts the download. The first page is read before the response starts, so that a failure can still produce an
+     * error response.
      */
     void start(String name) {
         next("", page -> {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A schedule and its state.
  *
- * @param keys null unless a key contains a space
+ * @param keys the message keys as a list; set only if one of them contains a space
  */
 public record ScheduleJson(
         String name,

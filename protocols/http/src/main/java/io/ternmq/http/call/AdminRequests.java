@@ -12,9 +12,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Runs requests on the admin threads. Read requests are paced, so that they start no faster than the event loop
- * consumes their results. Reading a page of messages is quicker than encoding it, so unconsumed pages would otherwise
- * fill the heap. Thread-safe.
+ * Runs requests on the admin threads. Read requests start no faster than the event loop consumes their results. Without
+ * this limit, pages of messages would fill the heap, because reading a page is faster than encoding it. Thread-safe.
  */
 public final class AdminRequests {
     private static final int READS_MAX = 2;

@@ -98,8 +98,8 @@ public final class HttpCall {
     }
 
     /**
-     * Returns a permission error if the caller lacks the required role, and otherwise the given failure. A caller
-     * without the role thus does not learn what else is wrong with the request.
+     * Returns the given failure, or a permission error if the caller lacks the required role. This hides validation
+     * errors from unauthorized callers.
      */
     private RuntimeException deniedOr(RuntimeException failure) {
         try {
@@ -227,8 +227,8 @@ public final class HttpCall {
     }
 
     /**
-     * Rejects a request with {@code If-None-Match: *}, which may only create, if its resource exists. The check and the
-     * change that follows are not atomic. Admin threads only.
+     * Rejects a create-only request ({@code If-None-Match: *}) if the resource already exists. The check and the change
+     * that follows are not atomic. Admin threads only.
      *
      * @param lookup throws {@link AdminException.Kind#NOT_FOUND} if the resource does not exist
      */
@@ -240,8 +240,8 @@ public final class HttpCall {
     }
 
     /**
-     * Runs an admin request and responds with its result as JSON. For a GET, the function itself may read query
-     * parameters: a GET changes nothing, so unread parameters can still be rejected after it has run.
+     * Runs an admin request and responds with its result as JSON. For a GET, the function may read query parameters,
+     * because the check for unread parameters runs after it. That is safe because a GET changes nothing.
      */
     public void respond(Function<AdminAreas, ?> request) {
         if (isRead()) {

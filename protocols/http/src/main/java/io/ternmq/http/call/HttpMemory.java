@@ -19,7 +19,7 @@ public final class HttpMemory {
      */
     public static final int BODY_COPIES = 3;
 
-    /** A request that holds more than this is large. */
+    /** The memory threshold between small and large requests. */
     private static final int SMALL_BYTES_MAX = 64 * 1024;
 
     private static final int SMALL_OVERDRAFT_BYTES = 2 * 1024 * 1024;

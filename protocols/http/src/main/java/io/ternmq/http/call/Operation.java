@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param path with placeholders in braces, such as {@code /api/v1/topics/{topic}}
  * @param body the type of the request body; null for none, {@link Object} for any
  * @param acceptsRawBody whether a non-JSON body is accepted as is
- * @param isAudited whether the admin interface checks the role, so that it can audit a rejection
+ * @param isAudited whether the role check is left to the admin interface, which writes rejections to the audit log
  * @param handler runs on the connection's event loop
  */
 public record Operation(
@@ -43,7 +43,7 @@ public record Operation(
         return perShard(parameters);
     }
 
-    /** Returns this operation for a server with several shards: a per-shard operation gains the broker parameter. */
+    /** Adapts this operation to a multi-shard server by adding the broker parameter, if the operation is per shard. */
     public Operation withShards() {
         return isPerShard ? perShard(Merges.concat(parameters, List.of(HttpCall.BROKER))) : this;
     }

@@ -31,7 +31,7 @@ public final class FastPathHandler extends ChannelDuplexHandler {
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
-    /** The per-connection memory charge already covers a body of this size. */
+    /** Bodies up to this size are not charged to the memory budget; the connection's own charge covers them. */
     private static final int UNCHARGED_BYTES_MAX = 8 * 1024;
 
     private final Supplier<@Nullable FastPathContext> sends;
@@ -57,7 +57,8 @@ public final class FastPathHandler extends ChannelDuplexHandler {
      */
     private @Nullable ChannelPromise deferredClose;
     /**
-     * Requests that Vert.x has not responded to yet. Starts at 1 for the request from which Vert.x detected HTTP/1.
+     * The number of requests that Vert.x has not responded to yet. Starts at 1, because Vert.x always handles a
+     * connection's first request.
      */
     private int delegatedRequests = 1;
 

@@ -55,7 +55,7 @@ final class FastPathSend implements ProduceCallback {
         this.contentBytes = contentBytes;
     }
 
-    /** Consumes a part of the body and takes over releasing it. */
+    /** Consumes a part of the body and takes ownership of its buffer. */
     void read(HttpContent part) {
         if (content == null && part instanceof LastHttpContent) {
             content = part.content();
@@ -150,7 +150,7 @@ final class FastPathSend implements ProduceCallback {
         return new MessageRecord().wrap(new UnsafeBuffer(ByteBufUtil.getBytes(encoded)), 0, encoded.readableBytes());
     }
 
-    /** Writes the response for a send that is forwarded because no local shard completed it. */
+    /** Writes the response to a forwarded send. A send is forwarded if no local shard could complete it. */
     private final class Forwarded implements Callback<Sent> {
         @Override
         public void onSuccess(Sent sent) {

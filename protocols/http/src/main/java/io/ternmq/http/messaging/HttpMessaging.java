@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Sends, receives and settles for the REST API, and checks the caller's rights. Thread-safe. Call each method on the
- * caller's event loop, where its callback then runs once.
+ * Sends and receives messages and updates their leases for the REST API. Checks the caller's permissions. Thread-safe.
+ * Call each method on the client's event loop. The callback runs once, on the same loop.
  */
 public interface HttpMessaging {
 
@@ -27,7 +27,7 @@ public interface HttpMessaging {
     void send(Caller caller, Send send, Callback<Sent> callback);
 
     /**
-     * Starts a receive, and returns an action that cancels it. Any messages that a cancelled receive leases are
+     * Starts a receive, and returns an action that cancels it. If a cancelled receive still gets messages, they are
      * released.
      */
     Runnable receive(Caller caller, Take take, Callback<Taken> callback);
@@ -57,7 +57,7 @@ public interface HttpMessaging {
     /** @param attempt the delivery count, including this delivery */
     record Leased(String lease, long untilMs, int attempt, MessageView message) {}
 
-    /** The lease and its expiry are meaningful only after an extension. */
+    /** The result of a lease update. {@code lease} and {@code untilMs} apply only if the lease was extended. */
     record Settled(LeaseStatus status, String lease, long untilMs) {}
 
     static RuntimeException invalidLease(String text) {

@@ -12,7 +12,7 @@ import io.ternmq.node.messaging.Sent;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 
-/** The messaging of a server, a cluster node or an embedded queue. */
+/** Implements HTTP messaging for a standalone server, a cluster node or an embedded instance. */
 public record NodeMessaging(Messaging shards) implements HttpMessaging {
 
     @Override

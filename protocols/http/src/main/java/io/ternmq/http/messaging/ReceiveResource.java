@@ -163,7 +163,7 @@ public final class ReceiveResource {
                 extended -> call.json(new ExtendedLease(extended.lease(), Instant.ofEpochMilli(extended.untilMs()))));
     }
 
-    /** @param next receives the updated lease after the settlement has succeeded */
+    /** @param next receives the updated lease if the acknowledgement, nack or extension succeeds */
     private void settle(HttpCall call, Settlement settlement, Consumer<HttpMessaging.Settled> next) {
         Consumer<HttpMessaging.Settled> respond = settled -> {
             if (settled.status() == LeaseStatus.DONE) {

@@ -30,9 +30,7 @@ public final class OpenApi {
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final String JSON = "application/json";
 
-    /**
-     * The schema names that differ from their record's name. Generated clients already have classes with these names.
-     */
+    /** Overrides the schema names of some records, because existing generated clients use these class names. */
     private static final Map<Class<?>, String> SCHEMA_NAMES = Map.of(
             AlertAdmin.ActiveAlert.class,
             "AlertJson",
@@ -132,10 +130,7 @@ public final class OpenApi {
         return content;
     }
 
-    /**
-     * Returns a unique operation id. If two operations would get the same id, a suffix is added for the operation
-     * whose path is outside the API prefix.
-     */
+    /** Returns a unique operation id. If two ids collide, the operation outside the API's base path gets a suffix. */
     private static String id(Operation operation, List<Operation> all) {
         String id = id(operation);
         boolean isTaken = !operation.path().startsWith(HttpCall.BASE)

@@ -102,7 +102,7 @@ public final class MqttWebSockets {
                 .channelHandlerContext()
                 .channel();
         Problem foreign = checkOrigin(request, from);
-        // A proxy's certificate says nothing about the clients behind it.
+        // Ignore a proxy's certificate, because it does not identify the client behind the proxy.
         byte[] certificate = proxies.isFromProxy(request) ? new byte[0] : certificate(channel);
         var tunnel = new Tunnel(
                 node,

@@ -70,7 +70,8 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
                     "authentication method: '" + packet.authenticationMethod()
                             + "' (expected: none; use a user name and password)");
         }
-        // MQTT 3 has neither Server Keep Alive nor a return code for this case. Mosquitto uses the same code.
+        // An MQTT 3 client cannot be told to use a shorter Keep Alive, so reject it. MQTT 3 has no return code for
+        // this, so use the one that Mosquitto uses.
         if (keepAliveS() != packet.keepAliveS() && !client.isV5()) {
             throw new PacketRejection(
                     ReasonCode.CLIENT_ID_INVALID,

@@ -36,8 +36,8 @@ final class LastWill {
     long dueMs = NOT_DUE;
 
     /**
-     * The end of the grace period after a restart. A client that reconnects before then has its will discarded, because
-     * the server caused the disconnect.
+     * The end of the grace period after a restart. If the client reconnects before then, its will message is discarded,
+     * because the server caused the disconnect.
      */
     long graceEndMs;
 

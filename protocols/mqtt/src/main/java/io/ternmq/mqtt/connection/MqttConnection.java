@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 final class MqttConnection implements SessionConnection {
     /**
-     * The heap size of an idle connection and its session, without the characters of its client id, as measured with
-     * epoll. Buffers and subscriptions are charged separately. The following constants are added to this size.
+     * The heap size of an idle connection and its session, measured with epoll. The client id, buffers, subscriptions
+     * and the overhead of NIO or TLS are charged in addition.
      */
     private static final int HEAP_BYTES = 2_250;
 
@@ -247,7 +247,8 @@ final class MqttConnection implements SessionConnection {
      */
     void suspend(long bytes) {
         isSuspended = true;
-        heldBytes += bytes; // Adds up, because a rejected publish may suspend a connection that is already suspended.
+        // Add rather than assign, because a rejected publish may suspend a connection that is already suspended.
+        heldBytes += bytes;
         connections.requestBytesChanged(bytes);
     }
 
@@ -414,7 +415,7 @@ final class MqttConnection implements SessionConnection {
             return;
         }
         if (reader.isPaused() && channel.isWritable()) {
-            // The server cannot see the client's pings now, so the keep-alive timeout must not run.
+            // Reading is paused, so the client's pings go unseen. Restart the keep-alive timeout.
             lastPacketMs = nowMs;
         }
         MqttConnectionLimits limits = connections.limits();
@@ -448,9 +449,9 @@ final class MqttConnection implements SessionConnection {
     }
 
     /**
-     * Returns whether the client must be disconnected for lagging. Under memory pressure, a client that holds more
-     * than its fair share first has its old QoS 0 messages dropped. It counts as lagging if it is still behind and
-     * above its share after that.
+     * Returns whether the client must be disconnected for lagging. If memory is tight and the client holds more than
+     * its fair share, this first drops its old QoS 0 messages. The result is true if the client is then still behind
+     * and above its share.
      */
     private boolean isLagging(long beforeMs) {
         DeliveryMemory deliveries = connections.sessions().memory();
@@ -490,7 +491,7 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Closes the connection, first sending the reason code to an MQTT 5 client that has its CONNACK. */
+    /** Closes the connection. An MQTT 5 client gets the reason code first, if its CONNACK has been sent. */
     void end(int reason, String text) {
         closeAfter(isAccepted && isV5() ? Packets.disconnect(options, reason, text) : null);
     }

@@ -30,7 +30,7 @@ public final class MqttConnections {
      */
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
-    /** How many sockets beyond the connection limit may wait for the CONNACK that rejects them. */
+    /** How many sockets beyond the connection limit are accepted, only to be rejected with a CONNACK. */
     private static final int SURPLUS_SOCKETS_MAX = 1_024;
 
     private final PubSub pubSub;
@@ -172,8 +172,8 @@ public final class MqttConnections {
             warn("too many sockets", "Closed connection from " + connection.remoteAddress(), tooMany(open.size()));
             return false;
         }
-        // A connection may use the headroom beyond the memory budget, so that it stays open long enough to get a
-        // CONNACK that reports the exhausted budget.
+        // A new connection may exceed the memory budget by a margin, so that the server can still reject the client
+        // with a CONNACK.
         if (!connection.charge(0, true)) {
             memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;

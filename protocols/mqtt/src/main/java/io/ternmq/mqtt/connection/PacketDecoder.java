@@ -200,7 +200,7 @@ final class PacketDecoder {
         if ((flags & CONNECT_RESERVED) != 0) {
             throw malformed("connect flags: the reserved flag is set");
         }
-        // Some MQTT 3.1 clients set these flags regardless, which that version allows.
+        // MQTT 3.1 allows the will flags without a will message, and some clients set them.
         if ((flags & HAS_WILL) == 0
                 && (flags & (WILL_QOS | WILL_RETAIN)) != 0
                 && options.level() != ClientOptions.MQTT_3_1) {

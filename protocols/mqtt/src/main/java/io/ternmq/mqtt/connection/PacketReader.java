@@ -145,7 +145,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             boolean isPaused;
             do {
                 isPaused = handleBuffered();
-            } while (handler.flush()); // Repeat, because an immediate rejection of the batch may end the pause.
+            } while (handler.flush()); // If the batch is rejected at once, back-pressure may end, so try again.
             return isPaused;
         } finally {
             boolean unused = handler.flush();
@@ -260,8 +260,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection if it has waited too long for memory. Also closes it if it holds memory for a packet that
-     * has stopped arriving while other connections wait for memory. Call once per second.
+     * Closes the connection if it has waited too long for memory. If other connections are waiting for memory, also
+     * closes it if it holds memory for a stalled, incomplete packet. Call once per second.
      */
     void sweep(long nowMs, boolean othersWait) {
         long stalledMs = connections.limits().stalledMs();

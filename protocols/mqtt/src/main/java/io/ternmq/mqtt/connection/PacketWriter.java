@@ -38,8 +38,8 @@ final class PacketWriter {
     private final WriteBufferWaterMark usual;
 
     /**
-     * Control packets that wait until the payload of {@link #partial} is completely written, because they must not
-     * land in the middle of it.
+     * Control packets that are held back until {@link #partial} is completely written, so that they do not split its
+     * payload.
      */
     private List<byte[]> deferred = List.of();
 

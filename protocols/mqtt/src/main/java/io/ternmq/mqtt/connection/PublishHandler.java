@@ -30,7 +30,7 @@ final class PublishHandler {
     private Set<Integer> openIds = Set.of();
 
     /**
-     * The head of the list of pending acknowledgements. The list keeps them in PUBLISH order, even if a later packet is
+     * The oldest pending acknowledgement. Acknowledgements are sent in PUBLISH order, even if a later packet is
      * rejected immediately.
      */
     private @Nullable Acknowledgement first;
@@ -97,8 +97,8 @@ final class PublishHandler {
     }
 
     /**
-     * Adds the message to a batch if it differs from the previous one only in its payload. Otherwise submits the open
-     * batch, which the message must not overtake, and returns null.
+     * Adds the message to a batch if only its payload differs from the previous message. If the message cannot be
+     * batched, submits the open batch to preserve the order, and returns null.
      */
     private @Nullable OpenBatch join(MqttSession session, PublishContent content) {
         boolean repeats = previous != null && content.mayShareBatchWith(previous);

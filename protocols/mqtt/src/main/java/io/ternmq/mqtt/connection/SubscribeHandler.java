@@ -64,8 +64,8 @@ final class SubscribeHandler {
     }
 
     /**
-     * Returns the QoS to grant. Shared subscriptions are capped at QoS 1, because with QoS 2 a message in flight to a
-     * member that never reconnects could not be given to another member.
+     * Returns the QoS to grant. Shared subscriptions are capped at QoS 1. QoS 2 would forbid redelivering a message to
+     * another member, even if the first member never reconnects.
      */
     private static int grantedQos(SubscriptionRequest request) {
         return request.filter().startsWith(SharedFilter.PREFIX) ? Math.min(1, request.qos()) : request.qos();
@@ -180,7 +180,9 @@ final class SubscribeHandler {
         }));
     }
 
-    /** A failure disconnects, because the client's and the server's view of the subscriptions would diverge. */
+    /**
+     * Returns a callback that disconnects on failure, so that client and server never disagree on the subscriptions.
+     */
     private <T> Callback<T> orDisconnect(Consumer<T> succeeded) {
         return new Callback<>() {
             @Override

@@ -54,8 +54,8 @@ final class SysTopics {
     private record Value(String topic, String text, long version) {}
 
     /**
-     * A subscriber's position in the sequence of changes. Versions up to {@code retainedTo} are sent only as retained
-     * values of new filters.
+     * A subscriber's position in the sequence of changes. A change with a version up to {@code retainedTo} is sent only
+     * if it matches a newly subscribed filter, and then as a retained message.
      */
     private static final class Cursor {
         private final Set<String> newFilters = new HashSet<>();
@@ -82,7 +82,7 @@ final class SysTopics {
                 && (name.length() == ROOT.length() || name.charAt(ROOT.length()) == TopicName.SEPARATOR);
     }
 
-    /** Returns whether the message is a bridge's notice of its own state, 0 or 1, which needs no permission. */
+    /** Returns whether an MQTT bridge reports its own state (0 or 1) in this message. That needs no permission. */
     static boolean isBridgeState(String clientId, PublishContent content) {
         byte[] payload = content.payload();
         return content.topic().startsWith(CONNECTION)

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class TopicAliases {
     private static final int ALIAS_HEAP_BYTES = 100;
 
-    /** An alias can also lengthen the property length and the remaining length by a byte each. */
+    /** The most that an alias adds to a packet: the property itself, and one byte in each of two length fields. */
     private static final int GROWTH_BYTES_MAX = PublishEncoder.ALIAS_BYTES + 2;
 
     private final MemoryAccount memory;

@@ -37,17 +37,17 @@ final class Wills {
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
     private static final String ROW_PREFIX = "will/";
 
-    /** The shard charges at most this much heap per stored row, plus the next constant for each byte. */
+    /** An upper bound of the fixed heap overhead that the shard charges for each stored will. */
     private static final int ROW_HEAP_BYTES = 500;
 
     private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
 
-    /** The minimum size that a will counts as, so that the size limit also bounds the number of wills. */
+    /** Each will message counts as at least this many bytes, so that the size limit also bounds their number. */
     private static final int STORED_BYTES_MIN = 256;
 
     private static final int SMALL_BYTES_MAX = 4 * 1024;
 
-    /** After a restart, all wills may be due in the same second. */
+    /** Limits the will messages published per sweep, because after a restart all may be due in the same second. */
     private static final int PER_SWEEP_MAX = 2_000;
 
     private static final long RETRY_MS = 2_000;
@@ -59,7 +59,7 @@ final class Wills {
     private final NavigableSet<LastWill> byDueTime =
             new TreeSet<>(Comparator.<LastWill>comparingLong(will -> will.dueMs).thenComparing(will -> will.clientId));
 
-    /** The client ids whose rows are out of date. */
+    /** The ids of the clients whose stored will message is out of date. */
     private final Set<String> unsaved = new LinkedHashSet<>();
 
     private long storedBytes;
@@ -150,7 +150,7 @@ final class Wills {
                         + "; see mqtt.wills-size-max)";
     }
 
-    /** Returns the will's user with its current permissions, not those at connect time. */
+    /** Returns the user who registered the will message. The permissions are current, not those at connect time. */
     private Principal user(LastWill will) {
         return pubSub.access().refresh(will.login == null ? pubSub.access().restore(will.identity) : will.login);
     }
@@ -309,7 +309,7 @@ final class Wills {
         waiting.forEach(Runnable::run);
     }
 
-    /** Brings the client's row up to date. */
+    /** Updates or removes the client's stored will message. */
     private void save(String clientId) {
         if (isClosed) {
             return;
@@ -349,7 +349,7 @@ final class Wills {
         }
     }
 
-    /** Publishes nothing more, and leaves all rows as they are. */
+    /** Stops publishing will messages. The stored ones are kept. */
     void close() {
         isClosed = true;
         byClientId.values().forEach(will -> will.charge.resize(0));

@@ -39,8 +39,8 @@ public final class DeliveryMemory {
     }
 
     /**
-     * Returns the memory guaranteed for deliveries to consumers of all protocols. It is halved while connections are
-     * borrowing memory.
+     * Returns the memory reserved for deliveries to consumers of all protocols. Only half is guaranteed while
+     * connections borrow memory beyond their own reserve.
      */
     private long guaranteedBytes() {
         return account.budget().guaranteedBytes(MemoryUse.DELIVERIES);

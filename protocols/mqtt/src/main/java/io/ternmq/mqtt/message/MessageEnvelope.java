@@ -36,7 +36,7 @@ final class MessageEnvelope {
     final int keyEnd;
 
     MessageEnvelope(MessageRecord record, TopicMapping mapping) {
-        // Most messages have only these properties, and need no map.
+        // Parse the common properties into local variables, so that most messages need no map.
         String tag = null;
         String client = null;
         String qosText = null;

@@ -36,7 +36,7 @@ final class MqttRecordProperties {
     private static final String CORRELATION = PREFIX + "CORRELATION_DATA";
     private static final String USER = PREFIX + "USER_PROPERTIES";
 
-    /** Appended to the name of a property whose value is empty or has a separator, and is therefore form-encoded. */
+    /** A name suffix that marks a form-encoded value. A value is encoded if it is empty or contains a separator. */
     private static final String ESCAPED = "_ESCAPED";
 
     private static final long EXPIRY_S_MAX = 0xFFFF_FFFFL;

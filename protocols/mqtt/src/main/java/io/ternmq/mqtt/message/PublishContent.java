@@ -62,7 +62,7 @@ public record PublishContent(
     /**
      * Parses the result of {@link #text}.
      *
-     * @throws IllegalArgumentException if it is another text
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static PublishContent parse(String text) {
         String[] lines = text.split("\n", TEXT_LINES);
@@ -107,7 +107,7 @@ public record PublishContent(
                 + STORED_BYTES_PER_CHAR * (properties.heapBytes() + topic.length() + clientId.length());
     }
 
-    /** Returns the size of the record properties, including the names that a retained copy adds. */
+    /** Returns the size of the record properties, including the extra ones of a retained message. */
     public long storedPropertyBytes(TopicName target, String clientId) {
         Map<String, String> stored = recordProperties(target, clientId);
         if (isRetained) {

@@ -54,7 +54,7 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return own;
     }
 
-    /** Returns the number of individually tracked offsets. */
+    /** Returns the number of offsets in {@code done} and {@code received}. */
     int size() {
         return done.size() + received.size();
     }

@@ -76,8 +76,8 @@ public final class MqttDelivery {
     }
 
     /**
-     * Creates a placeholder that stands in an outbox for the retained messages of a new subscription, and keeps their
-     * place in the order. The placeholder itself is never sent.
+     * Creates a placeholder for the retained messages of a new subscription. It holds their position in the client's
+     * outbound queue. The placeholder itself is never sent.
      */
     static MqttDelivery placeholder(RetainedMatches matches) {
         MqttDelivery placeholder = of(NO_LOCATION, 0, matches.qos(), true);
@@ -114,7 +114,7 @@ public final class MqttDelivery {
         return lease == null ? null : lease.group();
     }
 
-    /** Ends its lease, if it still has one. */
+    /** Acknowledges a shared subscription's message or returns it to its group. Does nothing without a lease. */
     void settle(boolean isAcknowledged) {
         SharedLease held = lease;
         lease = null;
@@ -123,7 +123,7 @@ public final class MqttDelivery {
         }
     }
 
-    /** Ends its lease, if it still has one, as a failed attempt. */
+    /** Returns a shared subscription's message to its group as a failed attempt. Does nothing without a lease. */
     void fail() {
         SharedLease held = lease;
         lease = null;

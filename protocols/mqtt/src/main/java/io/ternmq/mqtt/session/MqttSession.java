@@ -38,7 +38,7 @@ public final class MqttSession {
             SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
         this.context = context;
         this.clientId = clientId;
-        this.owner = owner.intern(); // A fleet of devices often shares one user.
+        this.owner = owner.intern(); // Intern the string to save memory, because many devices often share one user.
         this.expiryS = expiryS;
         this.queue = sessionQueue;
     }
@@ -89,7 +89,7 @@ public final class MqttSession {
         pendingConnects--;
     }
 
-    /** Prevents the session from being parked while something is being stored for it. */
+    /** Prevents the session from being moved to disk (parked) while something is being stored for it. */
     void beginRequest() {
         pendingRequests++;
     }
@@ -264,7 +264,7 @@ public final class MqttSession {
         }
     }
 
-    /** Returns the estimated heap size of the individually tracked packet ids and offsets. */
+    /** Returns the estimated heap size of the session's QoS 2 packet ids and acknowledgement state. */
     long trackedBytes() {
         return (long) PACKET_ID_HEAP_BYTES * received.size() + (queue == null ? 0 : queue.inFlightStateBytes());
     }

@@ -75,8 +75,8 @@ final class MqttSessionStore {
         }
 
         /**
-         * Returns null for a line fragment, which results from a share name with a line break. Earlier versions
-         * accepted such names.
+         * Parses one line, or returns null if the line is incomplete. Incomplete lines exist because earlier versions
+         * accepted line breaks in share names.
          */
         static @Nullable Options parse(String line) {
             String[] fields = line.split(" ", SUBSCRIPTION_FIELDS);
@@ -201,8 +201,8 @@ final class MqttSessionStore {
     }
 
     /**
-     * Returns the highest topic id that existed at the upgrade from a version that stored no topic ids. Data from that
-     * version can only belong to topics up to this id. If the value is not stored yet, adds it to the batch.
+     * Returns the highest topic id that legacy MQTT data, which was stored without topic ids, can belong to. This is
+     * the highest id that existed at the upgrade. If the value is not stored yet, adds it to the batch.
      */
     int legacyTopicIdMax(TopicDirectory topics, AtomicBatch batch) {
         String stored = state.get(LEGACY_TOPIC_ID);

@@ -48,8 +48,8 @@ public final class MqttSessions {
     private static final int SESSION_HEAP_BYTES = 500;
 
     /**
-     * The estimated heap size of a session's queue and of the stored entry with its progress. The shard charges both
-     * once they are stored.
+     * The estimated heap size of a session's queue plus its progress entry. Once they are stored, the shard charges
+     * this memory itself.
      */
     private static final int QUEUE_HEAP_BYTES = 1_000;
 
@@ -320,7 +320,7 @@ public final class MqttSessions {
         parking.removeOffline(session.clientId());
         session.connected(request.peer(), expiryS, request.inFlightMax());
         if (previous != null) {
-            // Only after attaching the new connection; otherwise the session might end together with the old one.
+            // Close the old connection only after the new one is attached. Closing it earlier could end the session.
             previous.end(SessionConnection.CloseReason.TAKEN_OVER);
         }
         callback.onSuccess(new ConnectResult(session, sessionPresent));

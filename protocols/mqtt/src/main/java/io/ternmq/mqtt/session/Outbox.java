@@ -165,7 +165,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     /**
      * If the head of the queue is a placeholder for retained messages, turns the next batch of those messages into
-     * deliveries. Returns whether it was one.
+     * deliveries. Returns whether the head was a placeholder.
      */
     private boolean expandRetained() {
         MqttDelivery first = waiting.peek();
@@ -186,7 +186,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         largestCount = Math.max(largestCount, waiting.size());
         searchedSlices += matches.sliceCount();
-        // After searching many slices, yield the event loop to other clients.
+        // After a long search for retained messages, yield the event loop to other clients.
         if (searchedSlices >= RetainedMatches.SLICES_PER_POLL) {
             isSearchPaused = true;
             context.pubSub().later(0, () -> {

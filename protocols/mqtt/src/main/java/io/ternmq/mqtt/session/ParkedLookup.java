@@ -17,8 +17,8 @@ final class ParkedLookup {
     private static final int CACHED_POSITIONS_MAX = 200_000;
 
     /**
-     * How long before the parking time the lookup starts, to find references that were timestamped before the session
-     * was parked but committed afterwards.
+     * The lookup starts this long before the time when the session was moved to disk (parked). A message reference may
+     * have been timestamped before that time but committed after it.
      */
     private static final long TIME_MARGIN_MS = 60_000;
 
@@ -30,7 +30,7 @@ final class ParkedLookup {
     private long cachedCount;
 
     /**
-     * @param parkedMs when the first of the sessions was parked
+     * @param parkedMs the earliest time at which one of the sessions was moved to disk
      * @param lowestPosition the lowest position from which a reference is needed
      */
     ParkedLookup(LocalReads reads, SessionLimits limits, long parkedMs, long lowestPosition) {

@@ -37,7 +37,7 @@ record ParkedSession(
                 + "\n" + MqttSessionStore.text(row);
     }
 
-    /** Returns the filters for which messages are queued. */
+    /** Returns the topic filters whose messages are queued while the client is offline. */
     List<String> queueingFilters() {
         return row.subscriptions().stream()
                 .filter(options -> options.qos() > 0)

@@ -42,7 +42,7 @@ final class ParkedSessions {
     private static final int VOID_COUNT_MAX = 2_000;
     private static final int PAGES_PER_STEP = 16;
 
-    /** The minimum interval between scans for expired sessions, per thousand pages. */
+    /** The minimum interval between scans for expired sessions. It grows by this much per 1,000 pages on disk. */
     private static final long SCAN_INTERVAL_MS = 60_000;
 
     private final SessionContext context;
@@ -64,14 +64,12 @@ final class ParkedSessions {
 
     private volatile FilterSketch sketch = new FilterSketch();
 
-    /**
-     * The replacement sketch that the running scan builds from the sessions still parked; null if no scan is running.
-     */
+    /** The new summary of topic filters that the running scan builds from the sessions on disk; null between scans. */
     private @Nullable FilterSketch nextSketch;
 
     private boolean isUsed;
 
-    /** Whether a page could not be read, so that the sketch lacks filters. */
+    /** True if a page of sessions could not be read, so that their topic filters are missing from the summary. */
     private boolean isIncomplete;
 
     private boolean isRewriting;
@@ -100,7 +98,8 @@ final class ParkedSessions {
             use();
             try {
                 pages.from(from).entries().forEach((clientId, text) -> {
-                    // An older version, which does not read pages, has started a new session for this client.
+                    // The entry on disk is stale if an older server version, which ignores these entries, has created a
+                    // new session for this client.
                     if (isResident.test(clientId) && voided.add(clientId)) {
                         repairs.put(UNPARKED + clientId, "1");
                     }
@@ -188,7 +187,7 @@ final class ParkedSessions {
     }
 
     /**
-     * Returns the sessions from the client id to the end of its page.
+     * Returns the sessions of one on-disk page, starting at the given client id.
      *
      * @throws RejectedException if that page cannot be read
      */
@@ -226,7 +225,7 @@ final class ParkedSessions {
         return pending;
     }
 
-    /** Returns the running resumptions, indexed by topic filter. Each resumption adds and removes its own entries. */
+    /** Returns the sessions being resumed from disk, by topic filter. Each adds and removes its own entries. */
     FilterTree<SessionResumption> resuming() {
         return resuming;
     }

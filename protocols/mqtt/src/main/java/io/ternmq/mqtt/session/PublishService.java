@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class PublishService {
     private static final Logger LOG = LoggerFactory.getLogger(PublishService.class);
 
-    /** How many QoS 2 packet ids that await PUBREL a session may have while the memory budget is exhausted. */
+    /** While the memory budget is exhausted, a session may have at most this many QoS 2 messages awaiting PUBREL. */
     private static final int UNRELEASED_MAX_WHILE_FULL = 32;
 
     private static final long LOAD_WAIT_MS = 20;
@@ -165,8 +165,8 @@ public final class PublishService {
     }
 
     /**
-     * Returns whether publishing to this name may first have to create a topic, during which later messages could
-     * overtake this one.
+     * Returns whether publishing to this name may have to create a topic first. Later messages could overtake the
+     * message while the topic is being created.
      */
     public boolean mayCreateTopic(String name) {
         return pubSub.publisher().mayCreate(place(name).topic(), name);
@@ -178,9 +178,9 @@ public final class PublishService {
     }
 
     /**
-     * Releases a packet id. An id is treated as unknown only after the stored ids of all shards have been loaded;
-     * until then the release waits. Otherwise the id could remain stored in a shard, and the client's next message
-     * with that id would be dropped as a duplicate.
+     * Releases a QoS 2 packet id. If the id is unknown, waits until the stored ids of all shards have been loaded.
+     * Without this wait, the id could remain stored, and the client's next message with that id would be dropped as a
+     * duplicate.
      */
     private void release(MqttSession session, int packetId, Callback<Boolean> callback, int waitsLeft) {
         SessionQueue queue = session.queue();

@@ -10,8 +10,8 @@ import io.ternmq.protocol.limit.MemoryUse;
  */
 final class ResidentLimit {
     /**
-     * The heap use above which paging starts even if memory is plentiful. It keeps the rows well within a shard's limit
-     * on stored settings.
+     * Above this heap use, entries move to disk even if memory is plentiful. This keeps the remaining entries well
+     * within the size limit of a shard's key-value store.
      */
     private static final long FIRST_BYTES_MAX = 48L * 1024 * 1024;
 

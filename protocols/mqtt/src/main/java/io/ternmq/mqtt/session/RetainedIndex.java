@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RetainedIndex {
     private static final int ENTRY_BYTES = 140;
 
-    /** What the shard charges for an entry's row, apart from its name. */
+    /** The heap that the shard charges for one stored index entry, excluding the topic name. */
     private static final int ROW_BYTES = 400;
 
     private static final int SLICE_COUNT_MAX = 256;
@@ -86,7 +86,7 @@ final class RetainedIndex {
         return row == null ? null : row.ref;
     }
 
-    /** Sets or removes the topic's row. Without a row, the entry in the pages applies. */
+    /** Sets or removes the topic's in-memory entry (row). Without one, the entry on disk applies. */
     void putRow(String topic, @Nullable RetainedRef ref) {
         Recent previous = recent.get(topic);
         set(topic, ref == null ? null : new Recent(ref, previous == null ? paged(topic) != null : previous.isPaged));
@@ -127,7 +127,7 @@ final class RetainedIndex {
         }
     }
 
-    /** Returns the retained messages from the given name to the end of its page. */
+    /** Returns the retained messages from the given topic name on, up to the end of one on-disk page. */
     PagedMap.Slice<RetainedRef> from(String topic) {
         NavigableMap<String, RetainedRef> entries = new TreeMap<>();
         String next = pages.nextPage(topic);
@@ -171,7 +171,10 @@ final class RetainedIndex {
         latestLocations.merge(ref.shard(), ref.location(), Math::max);
     }
 
-    /** Called for each row loaded from a shard. The row may reveal a publish whose outcome was unknown. */
+    /**
+     * Advances the shard's latest known location for a loaded entry. The entry may be newer if a publish succeeded
+     * without being confirmed.
+     */
     void onLoaded(RetainedRef ref) {
         latestLocations.computeIfPresent(ref.shard(), (shard, latest) -> Math.max(latest, ref.location()));
     }

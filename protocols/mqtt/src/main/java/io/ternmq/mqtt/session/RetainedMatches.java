@@ -27,7 +27,7 @@ final class RetainedMatches {
     /** The filter's levels before its first wildcard. */
     private final String parent;
 
-    /** The common prefix of all matching names except the parent; null for a filter without wildcards. */
+    /** The filter's text before its first wildcard, such as {@code a/} for {@code a/#}; null without wildcards. */
     private final @Nullable String prefix;
 
     private boolean isParentDue;

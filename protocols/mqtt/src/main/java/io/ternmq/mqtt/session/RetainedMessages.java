@@ -40,7 +40,7 @@ final class RetainedMessages {
     private final RetainedIndex index;
     private final ResidentLimit limit;
 
-    /** The shards that are marked as paged, by a {@link RetainedRef#PAGED_ROW} row. */
+    /** The shards that may have index entries on disk, as recorded by {@link RetainedRef#PAGED_ROW}. */
     private final BitSet pagedShards = new BitSet();
 
     /**
@@ -52,7 +52,7 @@ final class RetainedMessages {
     private boolean isCleaning;
     private boolean isPaging;
 
-    /** True from a failed attempt to move rows to the pages until the next sweep. */
+    /** Set when moving index entries to disk fails, and cleared by the next sweep. */
     private boolean isPagingPaused;
 
     private String pagingFrom = "";
@@ -208,7 +208,7 @@ final class RetainedMessages {
         while (candidates.hasNext() && !rewrite.isFull() && chars < Math.min(COMMAND_CHARS_MAX, excessBytes / 2 + 1)) {
             Map.Entry<String, RetainedRef> row = candidates.next();
             RetainedRef ref = row.getValue();
-            // Only page out the rows of loaded shards; the others may come from a stale replica.
+            // Move entries to disk only if their shard is loaded. Other entries may come from a stale replica.
             if (publisher.isLoaded(ref.shard())) {
                 if (!pagedShards.get(ref.shard())) {
                     markPaged(ref.shard());
@@ -236,8 +236,8 @@ final class RetainedMessages {
     }
 
     /**
-     * Marks the shard as paged, so that its removals leave tombstones. This must happen before its first entry is
-     * written to the pages.
+     * Records that the shard has index entries on disk, so that removing a retained message leaves a tombstone. Must be
+     * called before the first such entry is written.
      */
     private void markPaged(int shard) {
         publisher.forgetRetained(shard, Map.of(), new BackgroundStep(isStored -> {

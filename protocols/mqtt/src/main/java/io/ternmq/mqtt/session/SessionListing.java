@@ -94,7 +94,7 @@ final class SessionListing {
         return new Page<>(found, last);
     }
 
-    /** Returns the sessions from the client id up to the end of one page of parked sessions. */
+    /** Returns the sessions from the given client id on, up to the end of one on-disk page. */
     private PagedMap.Slice<MqttSession> from(String clientId) {
         PagedMap.Slice<ParkedSession> parked = sessions.parked().from(clientId);
         NavigableMap<String, MqttSession> found = new TreeMap<>();

@@ -41,8 +41,8 @@ final class SessionParking {
     private static final long RESUMPTION_BYTES = 2L * 1024 * 1024;
 
     /**
-     * The maximum number of resumptions that may run their first read at once. Their memory use is unknown until that
-     * read ends.
+     * Limits how many sessions being resumed from disk may do their first read concurrently. Their memory use is
+     * unknown until that read ends.
      */
     private static final int UNCHARGED_COUNT_MAX = 4;
 
@@ -57,7 +57,7 @@ final class SessionParking {
     /** The offline sessions on the heap, with their sizes. */
     private final NavigableMap<String, Long> offline = new TreeMap<>();
 
-    /** The resumptions that have not started. */
+    /** The sessions that are waiting to be resumed from disk. */
     private final Queue<SessionResumption> resumptions = new ArrayDeque<>();
 
     private long offlineBytes;
@@ -65,7 +65,7 @@ final class SessionParking {
     private int resumptionCount;
     private String from = "";
 
-    /** True from an attempt that parked no session until the next sweep. */
+    /** Set when an attempt moves no session to disk, and cleared by the next sweep. */
     private boolean isPaused;
 
     SessionParking(SessionContext context, MqttSessions sessions, ParkedSessions parked) {
@@ -152,9 +152,9 @@ final class SessionParking {
     }
 
     /**
-     * Returns whether the session may be parked. Its user must be allowed to receive everything that its filters match:
-     * resumption selects the newest references without a permission check, so forbidden messages could displace allowed
-     * ones.
+     * Returns whether the session may be moved to disk (parked). Its user must be allowed to receive every message that
+     * matches its filters. Resuming a session selects the newest messages without a permission check, so forbidden
+     * messages could displace allowed ones.
      */
     private boolean mayPark(MqttSession session, SessionQueue queue) {
         if (!session.isIdle()

@@ -137,8 +137,8 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     }
 
     /**
-     * Suspends or resumes persisting the progress. Persisting while the session is being parked would recreate its
-     * rows.
+     * Suspends or resumes persisting the client's progress. Moving a session to disk deletes its key-value entries, and
+     * persisting meanwhile would recreate them.
      */
     void setFrozen(boolean newIsFrozen) {
         isFrozen = newIsFrozen;
@@ -166,8 +166,8 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         disconnected();
         outbox = newOutbox;
         isSending = true;
-        // Persist the state again, because a previous connection may have ended and overwritten what this connection's
-        // CONNECT persisted.
+        // Persist the state again. CONNECT has persisted it, but closing the previous connection may have overwritten
+        // it since.
         isDirty = true;
     }
 
