@@ -107,7 +107,7 @@ public final class ClusteredServer implements AutoCloseable {
                     + ")");
         }
         DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        var unusedBackups = EngineSettings.backups(serverConfig); // validates the settings before anything is opened
+        var unusedBackups = EngineSettings.backups(serverConfig); // called only to validate the settings early
         AdvertisedHostResolver.await(serverConfig, stopped);
         int configuredShards = serverConfig.get(ServerSetting.CLUSTER_SHARDS);
         var configuredLayout = new ClusterLayout(configuredShards, serverConfig.get(ServerSetting.CLUSTER_REPLICAS));

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a standalone server's HTTP listener on a separate thread, in parallel with the other listeners. It loads as
- * many classes as all the other listeners together.
+ * Starts a standalone server's HTTP listener on a separate thread, in parallel with the other listeners. This saves
+ * time, because HTTP loads as many classes as all the other listeners together.
  */
 final class HttpStart {
     private @Nullable CompletableFuture<HttpServer> starting;

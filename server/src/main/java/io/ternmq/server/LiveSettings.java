@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current settings of a node: those that it was configured with, overridden by those stored in the metadata
- * shard's log. Only {@linkplain ServerSetting#live live settings} ever change. Thread-safe.
+ * The current settings of a node: its configuration, overridden by the settings stored in the metadata shard's log.
+ * Only {@linkplain ServerSetting#live live settings} ever change. Thread-safe.
  */
 final class LiveSettings {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
@@ -53,15 +53,15 @@ final class LiveSettings {
     }
 
     /**
-     * Returns whether the stored settings are known. Until then nothing may be deleted, because they may hold a longer
-     * retention time.
+     * Returns whether the stored settings are known. Until they are, no messages may be deleted, because the stored
+     * retention time may be longer than the configured one.
      */
     boolean isLoaded() {
         return isLoaded;
     }
 
     /**
-     * Calls the listener with the current settings, and again after each change. It must not block.
+     * Calls the listener with the current settings, and again after each change. The listener must not block.
      *
      * @return an action that unsubscribes the listener
      */

@@ -32,12 +32,12 @@ public enum LogLevel {
     }
 
     private static void apply(LoggerContext context, Level level) {
-        // At debug level, libraries log what they transfer, such as gRPC's frames with signatures and message bodies.
+        // Keep libraries at info or above. At debug level they log data, such as signatures and message bodies.
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level.isGreaterOrEqual(Level.INFO) ? level : Level.INFO);
         context.getLogger("io.ternmq").setLevel(level);
         context.getLogger("io.netty").setLevel(Level.WARN);
         context.getLogger("org.apache.ratis").setLevel(Level.DEBUG.isGreaterOrEqual(level) ? Level.INFO : Level.ERROR);
-        // ZooKeeper's client logs a stack trace for each attempt to connect, and at debug level the data that it reads.
+        // Turn off ZooKeeper's client log: it has a stack trace per connection attempt, and data at debug level.
         context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
     }
 }

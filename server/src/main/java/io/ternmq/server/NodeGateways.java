@@ -20,7 +20,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ports on which a node serves clients whichever node is the leader: the external address and follower reads. */
+/**
+ * A node's gateway ports, which serve clients even if the node is not the leader: the external address and the ports
+ * for follower reads.
+ */
 final class NodeGateways implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeGateways.class);

@@ -66,7 +66,9 @@ public final class NodeInspector {
                 Version.current(), started, Instant.ofEpochMilli(clock.time()), disk, use, listener, certificates);
     }
 
-    /** A chain is valid until its first certificate expires, and a set of authorities until its last one does. */
+    /**
+     * Finds when the file's certificates expire. For a chain, the earliest expiry counts; for a set of CAs, the latest.
+     */
     private static CertificateExpiry expiry(String setting, Path file) {
         try {
             var factory = CertificateFactory.getInstance("X.509");

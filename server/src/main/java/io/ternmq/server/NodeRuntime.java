@@ -141,7 +141,7 @@ final class NodeRuntime implements AutoCloseable {
         return new Broker(shard, membership, replies, clock, new ShardReaders(readers), node().authentication());
     }
 
-    /** The caller must have closed the shards. */
+    /** The caller must close the shards first. */
     @Override
     public void close() {
         services.close();

@@ -384,8 +384,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         ports.resume();
         if (served != null) {
             served.close();
-            // Cleared only after close(). Until then the shard may still learn of a new leader, and onLeaderChange
-            // needs this field to close the client connections.
+            // Clear this field only after close(). During close() the shard may still learn of a new leader, and
+            // onLeaderChange then needs the field to close the client connections.
             serving = null;
             LOG.info("This node does not lead {}any more", name());
         }

@@ -167,8 +167,8 @@ final class RegistrySettings {
     }
 
     /**
-     * Returns the text that the server started with, updated with the current live settings. Without the update, a
-     * restart could apply an older, shorter retention time and delete messages.
+     * Returns the registry text that the server started with, updated with the current live settings. Without the
+     * update, a restart could apply an older, shorter retention time and delete messages.
      */
     private String provenWithLiveChanges() throws IOException {
         Properties merged = SettingsReader.properties(Objects.requireNonNull(proven));

@@ -38,14 +38,14 @@ final class RelayedPorts implements AutoCloseable {
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
     /**
-     * How long an announced leadership transfer stays in effect. Longer than a follower takes to notice that its leader
-     * has stopped serving.
+     * How long an announced leadership transfer stays in effect. It must exceed the time that a follower takes to
+     * notice that its leader has stopped serving.
      */
     private static final long ANNOUNCEMENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     /**
-     * The delay before connections proxied to the former leader are closed after a transfer. Longer than that leader
-     * takes to close them itself.
+     * After a leadership transfer, how long proxied connections to the former leader stay open. This gives the former
+     * leader time to close them itself.
      */
     private static final long HANDOVER_MS_MAX = 2_000;
 
@@ -65,9 +65,9 @@ final class RelayedPorts implements AutoCloseable {
     private volatile @Nullable ServingNode resolvedLeader;
 
     private volatile long leaderLostNs;
-    /** When the current leader's announcement of a transfer expires. */
+    /** When the leadership transfer announced by the current leader stops being expected. */
     private volatile long announcementEndNs;
-    /** Whether this node last stepped down in an announced transfer. */
+    /** Whether this node's last step-down was an announced leadership transfer. */
     private boolean hasTransferred;
 
     private boolean closed;
@@ -168,7 +168,7 @@ final class RelayedPorts implements AutoCloseable {
 
     /**
      * Returns whether a leader has been known since this node started or last stepped down. Until then, the ports
-     * refuse connections: other nodes may still take this node for the leader and proxy clients here, where the clients
+     * refuse connections. Other nodes may still believe that this node is the leader, and clients that they proxy here
      * would only wait. An announced transfer is an exception, because the other nodes then know of the change.
      */
     private boolean hasSeenLeader() {

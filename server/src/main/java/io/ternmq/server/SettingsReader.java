@@ -108,7 +108,7 @@ public final class SettingsReader {
             throw new SettingException(malformed.getMessage() + " (expected: the text of a properties file)");
         }
         for (String key : properties.stringPropertyNames()) {
-            // Not quoted in the error, because such a line may be a part of a password.
+            // The error omits the key, because a malformed line may be part of a password.
             if (!key.matches("[a-z]+(\\.[a-z.-]{1,60})")
                     && ServerSetting.find(key).isEmpty()) {
                 throw new SettingException("a line in " + source + " is no setting (expected: KEY=VALUE)");

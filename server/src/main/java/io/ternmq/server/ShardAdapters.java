@@ -47,7 +47,7 @@ final class ShardAdapters implements AutoCloseable {
                 plan.remoting(), runtime.node(), sharedPorts == null ? runtime.loops() : sharedPorts);
     }
 
-    /** Serves the shard until {@link #resign}, which is also needed if this method throws. */
+    /** Serves the shard until {@link #resign} is called. Call {@code resign} even if this method throws. */
     void serve(LocalShard shard) {
         Messaging messaging = runtime.services().messaging();
         Tunnels tunnels = shard.service(Tunnels.class);

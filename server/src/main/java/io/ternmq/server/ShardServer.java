@@ -107,7 +107,7 @@ final class ShardServer implements AutoCloseable {
                 cluster);
         adapters.serve(local);
         closers.push(runtime.services().settings().subscribe(adapters::setLimits));
-        sweep(); // once at startup, so that its lambdas are included in the class data archive
+        sweep(); // Run once at startup, so that the JVM's class data sharing archive includes the lambdas of sweep().
         Future<?> sweeps =
                 runtime.loops().group().scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
         closers.push(() -> sweeps.cancel(false));

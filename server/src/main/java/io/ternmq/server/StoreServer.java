@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A server over a queue in a database: console, REST, metrics, alerts and users, without RocketMQ's protocols and
- * MQTT. It is ready when {@link #start} returns. Several can serve the same tables.
+ * A server for a queue in a database. It provides the console, REST API, metrics, alerts and users, but not RocketMQ's
+ * protocols or MQTT. It is ready when {@link #start} returns. Several can serve the same tables.
  */
 public final class StoreServer implements AutoCloseable {
 

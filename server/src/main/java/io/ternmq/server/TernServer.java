@@ -66,7 +66,7 @@ public final class TernServer implements AutoCloseable {
 
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
         DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        var unusedBackups = EngineSettings.backups(serverConfig); // validates the settings before anything is opened
+        var unusedBackups = EngineSettings.backups(serverConfig); // called only to validate the settings early
         List<ShardServer.Plan> plans = new ArrayList<>();
         for (ServerConfig shardConfig : SettingsByShard.standalone(serverConfig)) {
             plans.add(ShardServer.Plan.of(plans.size(), shardConfig));

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * An integer within an inclusive range.
  *
- * @param zeroMeans what 0 stands for if 0 is accepted although it is outside the range; empty if 0 is not special
+ * @param zeroMeans the special meaning of 0, which is then accepted even outside the range; empty if 0 is not special
  */
 record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Integer> {
 

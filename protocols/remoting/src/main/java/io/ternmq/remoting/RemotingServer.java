@@ -50,7 +50,7 @@ public final class RemotingServer implements AutoCloseable {
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private int brokerPort;
 
-    /** All that belongs to the current leadership; empty while there is none. */
+    /** The state of each event loop while this node leads the shard; empty at other times. */
     private volatile Map<EventLoop, LoopContext> contexts = Map.of();
 
     private RemotingServer(RemotingSettings settings, Node node, EventLoops loops) {
@@ -106,7 +106,8 @@ public final class RemotingServer implements AutoCloseable {
             return;
         }
         var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
-        if (ShardDialer.Origin.of(channel) == null) { // the gateway has already terminated the client's TLS
+        // Skip TLS for a tunnel, because the gateway has already terminated it.
+        if (ShardDialer.Origin.of(channel) == null) {
             channel.pipeline().addLast(tls.newHandler(false, admissionControl::admitTls));
         }
         channel.pipeline().addLast(decoder, new RemotingConnectionHandler(context, decoder, warnings));
@@ -169,7 +170,7 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /**
-     * Closes the current and future connections of this leadership, so that clients fail over to another node. Later
+     * Closes all connections, and any new ones in this leader term, so that clients fail over to another node. Later
      * responses are discarded. Does not block.
      */
     public void disconnectClients() {

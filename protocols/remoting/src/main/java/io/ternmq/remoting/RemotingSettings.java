@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param host the bind address
  * @param nameServerPort the port for route lookups; 0 uses the broker port
- * @param brokerPort the port for sends and pulls; it and the VIP port (2 lower) serve all requests; 0 picks a free
- *     port
+ * @param brokerPort the port for sends and pulls; 0 picks a free port. This port and the VIP port, which is 2 lower,
+ *     both serve all request types
  * @param advertisedHost the address advertised to clients
  * @param clusterName the cluster name that clients see
  * @param brokerName the broker name that clients see; must never change, because clients identify queues by it

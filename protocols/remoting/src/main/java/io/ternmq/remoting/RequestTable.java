@@ -213,8 +213,8 @@ final class RequestTable {
     }
 
     /**
-     * Registers a handler that needs a permission check here, because the broker API does not check access to
-     * server-wide and connection data.
+     * Registers a handler with a permission check in front of it. This is needed for server-wide data and connection
+     * data, for which the broker API checks no permissions.
      *
      * @param authorization throws if the principal lacks the permission
      */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * start of a frame's length, it would mean a frame of 369 MB. Thread-safe.
  */
 public final class TlsDetector {
-    /** What TLS adds to the heap of an idle connection. */
+    /** The additional heap that an idle connection uses with TLS. */
     public static final int CONNECTION_BYTES = 8 * 1024;
 
     /** The content type in the first byte of a TLS handshake record. */

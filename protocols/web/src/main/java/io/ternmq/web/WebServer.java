@@ -16,7 +16,7 @@ import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.web.database.DatabaseBackend;
 import java.util.Objects;
 
-/** The console, REST, metrics, alerts and users over a queue that this process has opened. Thread-safe. */
+/** Provides the console, REST API, metrics, alerts and users for a queue that this process has opened. Thread-safe. */
 public final class WebServer implements AutoCloseable {
 
     private final HttpServer http;
@@ -46,7 +46,7 @@ public final class WebServer implements AutoCloseable {
     /**
      * Serves a queue in a database.
      *
-     * @param engine as {@code EngineMQ.engineOf} returns it
+     * @param engine the queue's engine, from {@code EngineMQ.engineOf}
      * @throws io.ternmq.protocol.net.CannotListenException if the port is in use
      */
     public static WebServer start(WebOptions options, Engine engine) {

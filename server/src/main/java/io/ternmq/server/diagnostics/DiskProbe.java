@@ -22,7 +22,9 @@ public final class DiskProbe {
 
     private DiskProbe() {}
 
-    /** Blocks for up to a second and one fsync. Failures are part of the result. */
+    /**
+     * Measures the disk, blocking for up to one second plus one fsync. Failures are reported in the result, not thrown.
+     */
     public static NodeReport.Disk measure(Path directory, long reserveBytes, NanoClock clock) {
         String name = directory.toAbsolutePath().normalize().toString();
         String problem;

@@ -3,7 +3,9 @@ package io.ternmq.server.diagnostics;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The newest lines of this process's log, which itself goes only to standard error. Thread-safe. */
+/**
+ * Keeps the newest log lines of this process in memory, because the log is written only to standard error. Thread-safe.
+ */
 public final class RecentLog {
     /** Static, because the logging configuration is process-wide too. */
     public static final RecentLog OF_PROCESS = new RecentLog(256 * 1024);

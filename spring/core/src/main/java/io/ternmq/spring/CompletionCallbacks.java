@@ -7,9 +7,9 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Finds out from the call stack whether the thread is in an after-commit or after-completion callback. Spring reports
- * the finished transaction as active there, and has no API that tells the difference. Used only when
- * {@link TransactionTracker} has not seen the current transaction begin.
+ * Finds out from the call stack whether the thread is in an after-commit or after-completion callback. In such a
+ * callback Spring still reports the finished transaction as active, and no API reveals that it has finished. Used only
+ * when {@link TransactionTracker} has not seen the current transaction begin.
  */
 final class CompletionCallbacks {
 

@@ -8,8 +8,9 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that handles the dead letters of the {@link TernListener} methods in the same class, for their
- * topics. It accepts the same parameters. Handled dead letters are retained, so they can still be listed and redriven.
+ * Marks a method that handles dead letters. It receives those from the topics of the {@link TernListener} methods in
+ * the same class, and accepts the same parameters as a listener. Handled dead letters are retained, so they can still
+ * be listed and redriven.
  * <pre>{@code
  * @TernDeadLetterHandler
  * void giveUp(ReceivedMessage order) { … }

@@ -17,8 +17,8 @@ import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * The queue operations of all templates that wait for the outcome of one Spring transaction. Owned by the
- * transaction's thread.
+ * Holds the sends and cancellations, from any template, that wait for the outcome of one Spring transaction. Owned by
+ * the transaction's thread.
  *
  * <p>The scope is the first synchronization of its transaction. It therefore learns of the commit before any callback
  * of the application runs, and an exception from such a callback cannot cause the scope to be skipped.
@@ -55,8 +55,8 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
     private @Nullable AfterCommitFailures failures;
 
     /**
-     * If this transaction began in a completion callback of another transaction, the scope of that other transaction.
-     * It is bound to the thread again when this transaction ends.
+     * The scope of the finished transaction whose completion callback began this transaction, or null. That scope is
+     * bound to the thread again when this transaction ends.
      */
     private @Nullable TransactionScope completing;
 

@@ -20,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Applies a {@link TransactionMode} to sends and cancellations. Thread-safe.
  *
  * @param dataSource the database of the queue, in {@link TransactionMode#JOINED}
- * @param converters write the bodies of deferred messages before the commit
+ * @param converters the converters that serialize the bodies of deferred messages before the commit
  */
 record TransactionalSender(
         TernMQ queue,

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks running handlers so that the clock can wait for them. A handler that does not finish in time may be waiting
- * for the test. So each time a wait for a handler times out, the next wait for that handler is half as long.
- * Thread-safe.
+ * for the test. The timeout for a handler is therefore halved each time it expires. Thread-safe.
  */
 final class RunningHandlers {
 

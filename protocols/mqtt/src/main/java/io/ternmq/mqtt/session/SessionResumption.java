@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * several batches if there are many. The session stays parked until the last batch is committed.
  *
  * <p>Reader threads find and read the references, in rounds that each end at a log position. Meanwhile the event loop
- * collects those that were pending in the router when the round began, or are routed later. These go into the last
- * batch, in the same event loop task that registers the subscriptions, so no message is missed. If there are too many,
- * another round finds them in the log. Event loop only.
+ * collects the references that were pending in the router when the round began, or are routed later. The collected
+ * references go into the last batch, in the same event loop task that registers the subscriptions, so no message is
+ * missed. If there are too many, another round finds them in the log. Event loop only.
  */
 final class SessionResumption implements Callback<Boolean> {
     private static final int BATCH_COUNT = 1_024;
@@ -41,13 +41,13 @@ final class SessionResumption implements Callback<Boolean> {
     private final Callback<Boolean> callback;
     private final FilterTree<MqttSessionStore.Options> filters = new FilterTree<>();
 
-    /** The deliveries routed too recently for this round's log lookup to be sure to find them, by location. */
+    /** Recently routed deliveries, keyed by message location. This round's log lookup may miss them. */
     private final Map<Long, MqttDelivery> recent = new LinkedHashMap<>();
 
     private final Charge recentCharge;
     private boolean isRecentComplete;
 
-    /** The log positions of the references found in this round; those from {@link #next} on are not copied yet. */
+    /** The log positions of the references found in this round. Copying continues at index {@link #next}. */
     private long[] positions = {};
 
     private int next;
@@ -70,7 +70,7 @@ final class SessionResumption implements Callback<Boolean> {
         this.fromPosition = session.position();
     }
 
-    /** @param charged called when the first read has ended; only then is this resumption's memory use known */
+    /** @param charged called after the first read, when the memory use of this resumption is known */
     void start(Runnable charged) {
         onFirstRead = charged;
         session.row().subscriptions().forEach(options -> filters.add(TopicFilter.of(options.filter()), options));
@@ -133,7 +133,7 @@ final class SessionResumption implements Callback<Boolean> {
             finish(batch);
             return;
         }
-        // Keeps the batch non-empty, because storing an empty batch would not wait for the pending references.
+        // Storing an empty batch would not wait for the pending references, so put one operation in the batch.
         batch.createQueue(session.row().queue());
         state.store(batch, after(stored -> {
             long[] all = positions;

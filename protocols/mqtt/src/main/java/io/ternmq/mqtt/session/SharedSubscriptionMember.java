@@ -142,7 +142,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
                 .renewWhileOpen();
         long number = receiveCount;
         Runnable cancel = context.messaging().receive(caller, request, this);
-        // If the count has changed, the receive has already completed and there is nothing to cancel.
+        // A changed receiveCount means that the receive has already completed, so there is nothing to cancel.
         if (number == receiveCount) {
             cancelReceive = cancel;
         }
@@ -185,7 +185,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
         receive();
     }
 
-    /** Retries, because the topic may be created later. */
+    /** Retries the receive, because a missing topic may be created later. */
     @Override
     public void onRejected(RejectedException rejection) {
         onReceiveEnded();
@@ -209,8 +209,8 @@ final class SharedSubscriptionMember implements Callback<Received> {
     }
 
     /**
-     * The lease of one message held by this member. The lease keeps being renewed until it is settled, so the
-     * settlement is sent again if it may not have arrived.
+     * The lease of one message held by this member. The lease is renewed until the message is settled.
+     * A settlement that may not have arrived is therefore sent again.
      */
     private final class HeldLease implements MqttDelivery.SharedLease, Callback<ChangedLease> {
         private final LeaseId lease;

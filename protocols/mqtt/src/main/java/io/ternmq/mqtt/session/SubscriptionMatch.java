@@ -2,7 +2,7 @@ package io.ternmq.mqtt.session;
 
 import java.util.Arrays;
 
-/** The combined options of one session's filters that match a message. */
+/** The combined subscription options for one message, when one or more filters of a session match it. */
 final class SubscriptionMatch {
     private static final int[] NONE = {};
 

@@ -176,9 +176,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     }
 
     /**
-     * Returns whether the session's user may receive from the topic. Checking here keeps two kinds of messages out of
-     * the queues: those that {@link Outbox} would refuse to deliver, and those that were sent before the user was
-     * granted permission.
+     * Returns whether the session's user may receive from the topic. The check keeps messages that {@link Outbox} would
+     * refuse to deliver out of the queues. It also keeps out messages sent before the user was granted permission.
      */
     private boolean isPermitted(MqttSession session, ApplicationMessage message) {
         return session.principal().mayReceivePublished(message.brokerTopic(), message.topic(), session.clientId());

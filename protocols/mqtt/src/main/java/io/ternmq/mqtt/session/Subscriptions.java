@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The subscriptions of all sessions, with memory accounting. Those of persistent sessions are charged as stored
- * metadata, because they survive a restart. Event loop only.
+ * The subscriptions of all sessions, with memory accounting. The subscriptions of persistent sessions are charged as
+ * stored metadata, because they survive a restart. Event loop only.
  */
 final class Subscriptions {
     private static final int SUBSCRIPTION_BYTES = 200;

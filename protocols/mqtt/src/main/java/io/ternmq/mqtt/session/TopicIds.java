@@ -7,8 +7,8 @@ import io.ternmq.node.pubsub.TopicDirectory;
 import io.ternmq.node.pubsub.TopicMapping;
 
 /**
- * Detects messages of deleted topics. Each delivery and retained message carries its
- * {@linkplain TopicDirectory topic's id}, which is compared with the current id of the topic with that name.
+ * Detects messages of deleted topics. Each delivery and each retained message carries a {@linkplain TopicDirectory
+ * topic id}. This class compares it with the id that the topic name has now.
  */
 final class TopicIds {
     /**
@@ -20,7 +20,7 @@ final class TopicIds {
     private final TopicMapping mapping;
     private final int legacyMax;
 
-    /** @param legacyMax the highest topic id that existed at the upgrade from a version that stored no topic ids */
+    /** @param legacyMax the highest topic id at the time of the upgrade to a version that stores topic ids */
     TopicIds(TopicDirectory topics, TopicMapping mapping, int legacyMax) {
         this.mapping = mapping;
         this.topics = topics;
@@ -36,7 +36,7 @@ final class TopicIds {
     /**
      * Returns whether the topic that stored the message was deleted, even if its name has been reused.
      *
-     * @param topicName the topic of the message's first level
+     * @param topicName the broker topic for the first level of the message's MQTT topic name
      */
     boolean isDeleted(String topicName, int id, long location) {
         int current = topics.id(topicName);
@@ -49,8 +49,9 @@ final class TopicIds {
         if (current == TopicDirectory.NO_ID) {
             return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);
         }
-        // Data without a topic id is compared with legacyMax only for the metadata shard. A topic of another shard can
-        // be added to the metadata shard after the upgrade, which gives it a higher id although it was never deleted.
+        // A message stored before the upgrade has no topic id. If it is in the metadata shard, a current id above
+        // legacyMax means that its topic was recreated. This does not hold for other shards, whose topics may have been
+        // added to the metadata shard after the upgrade.
         return id == RetainedRef.LEGACY_ID ? MessageLocation.shard(location) == 0 && current > legacyMax : current > id;
     }
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class FilterTree<T> {
     private static final int NODE_BYTES = 110;
 
-    /** The heap size that a node's first child adds to the node. */
+    /** The additional heap size of a node once it has children. */
     private static final int CHILDREN_BYTES = 72;
 
-    /** The heap size of the log reader's counters for the filters of one first level. */
+    /** The heap size of the counters that the log reader keeps for each distinct first level of the filters. */
     private static final int FIRST_LEVEL_BYTES = 100;
 
     private final Node<T> root = new Node<>();
@@ -48,7 +48,7 @@ public final class FilterTree<T> {
         }
     }
 
-    /** Returns an upper bound of the growth of {@link #heapBytes} from adding the filter. */
+    /** Returns the most that {@link #heapBytes} can grow when the filter is added. */
     public static long heapBytesMax(TopicFilter filter) {
         return FIRST_LEVEL_BYTES
                 + filter.levels().stream()

@@ -150,7 +150,8 @@ public final class ConsumerRequests {
      */
     private Function<String, Completion> audited(
             Exchange exchange, String group, @Nullable String clientId, @Nullable String messageId) {
-        Principal operator = exchange.connection().principal(); // the next request may have another principal
+        // Read now, because the connection's next request may change it.
+        Principal operator = exchange.connection().principal();
         return topic -> (rejection, response) -> admin.port()
                 .audit(
                         operator,

@@ -133,9 +133,8 @@ public final class GroupOffsetRequests {
     }
 
     /**
-     * Returns, for each queue of a topic, the smallest committed offset among all groups. If the request names a
-     * comparison group and the smallest offset is ahead of that group's offset, returns Long.MAX_VALUE for the queue
-     * instead.
+     * Returns, for each queue of a topic, the smallest committed offset among all groups. The request may name a group
+     * to compare with. Returns Long.MAX_VALUE for a queue in which that group is behind the smallest offset.
      */
     public void smallestOffsets(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");

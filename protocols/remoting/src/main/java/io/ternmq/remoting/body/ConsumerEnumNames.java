@@ -19,8 +19,8 @@ public final class ConsumerEnumNames {
     }
 
     /**
-     * Returns the consume type that is reported to admin tools. It is never CONSUME_POP, because RocketMQ 4.x lacks
-     * that type, and tools that get it cannot determine whether a message was consumed.
+     * Returns the consume type that is reported to admin tools. It is never CONSUME_POP: RocketMQ 4.x lacks that type,
+     * and with it the tools cannot determine whether a message was consumed.
      */
     public static String of(Fetch fetch) {
         return switch (fetch) {

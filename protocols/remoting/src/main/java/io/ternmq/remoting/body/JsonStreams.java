@@ -52,7 +52,7 @@ final class JsonStreams {
         }
     }
 
-    /** Parses one object and returns the elements of its array of that name; empty if it has none. */
+    /** Parses one JSON object and returns the elements of the array {@code field}; empty if the field is missing. */
     static <T> List<T> readList(ByteBuf body, String field, ElementReader<T> reader) {
         List<T> elements = new ArrayList<>();
         readObject(body, (name, value) -> {

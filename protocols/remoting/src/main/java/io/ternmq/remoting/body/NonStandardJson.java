@@ -89,8 +89,8 @@ public final class NonStandardJson {
     }
 
     /**
-     * Merges JSON bodies: returns the first body, with its object or array {@code field} holding the elements from all
-     * bodies.
+     * Merges JSON bodies. The result is the first body, except that {@code field} contains the elements from all
+     * bodies. The field is an object or an array.
      */
     public static String join(List<String> bodies, String field) {
         String elements = bodies.stream()

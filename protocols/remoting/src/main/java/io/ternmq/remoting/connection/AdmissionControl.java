@@ -33,7 +33,7 @@ public final class AdmissionControl {
         return limits;
     }
 
-    /** Replaces the limits, except that of the outbound memory. Connections beyond a lower limit stay open. */
+    /** Replaces all limits except the outbound memory limit. Lowering the connection limit closes no connections. */
     public void setLimits(RemotingLimits newLimits) {
         limits = newLimits;
     }
@@ -86,9 +86,7 @@ public final class AdmissionControl {
         return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
     }
 
-    /**
-     * Returns the memory limit for records that have been fetched for clients but that the clients have not read yet.
-     */
+    /** Returns the memory limit for fetched records that clients have not read yet. */
     public MemoryLimit outbound() {
         return outbound;
     }

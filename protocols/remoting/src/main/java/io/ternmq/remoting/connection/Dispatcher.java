@@ -45,8 +45,8 @@ public final class Dispatcher {
 
     /**
      * Authenticates a request. An unauthenticated client may only look up a route, which reveals just the server's
-     * address. Route lookups are allowed because clients hide a rejected route lookup from the user, but do report the
-     * rejection of the request that follows it.
+     * address. Clients would hide a rejected route lookup from the user. Allowing it lets them proceed to the next
+     * request, whose rejection they do report.
      */
     private Principal authenticate(RemotingConnection connection, RemotingFrame request) {
         boolean isRoute = request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC;

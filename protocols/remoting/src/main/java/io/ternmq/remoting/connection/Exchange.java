@@ -109,7 +109,7 @@ public final class Exchange {
         }
     }
 
-    /** Completes without a response, for requests where clients handle an error worse than a timeout. */
+    /** Completes the request without a response. Used where clients cope better with a timeout than with an error. */
     public void endWithoutResponse() {
         open = false;
         connection.requestCompleted(this, heldBytes);
@@ -134,7 +134,9 @@ public final class Exchange {
         end();
     }
 
-    /** Returns a callback that passes its result to {@code done}, which responds, and that responds to any failure. */
+    /**
+     * Returns a callback that responds with an error on failure. On success it calls {@code done}, which must respond.
+     */
     public <T> Callback<T> then(Consumer<T> done) {
         return then(done, this::reject);
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes a connection's new requests while this node hands its shard to another. RocketMQ's Java client answers
+ * Handles a connection's new requests while this node transfers the shard's leadership. RocketMQ's Java client answers
  * {@code GO_AWAY} by repeating the request on a new connection, which reaches the next leader, and does not count that
  * as a failure. Any other request is dropped, and its client retries when the connection closes.
  */
@@ -25,12 +25,13 @@ final class GoAwayHandler extends ChannelInboundHandlerAdapter {
     private static final long LINGER_MS = 1_000;
 
     /**
-     * A client that has just got a response is about to send its next request. If RocketMQ's client finds the connection
-     * closed at that moment, it lets the connection's other requests time out instead of failing them.
+     * Delays the close, because a client that has just got a response is about to send its next request. If RocketMQ's
+     * client finds the connection closed at that moment, its other requests wait for their timeout instead of failing
+     * at once.
      */
     private static final long CLOSE_DELAY_MS = 20;
 
-    /** A lingering connection counts toward no limit, so it may buffer only little. */
+    /** Kept small, because a connection that is waiting to be closed no longer counts toward any other limit. */
     private static final int UNPARSED_BYTES_MAX = 64 * 1024;
 
     private final RemotingConnection connection;
@@ -43,8 +44,8 @@ final class GoAwayHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Returns whether the request comes from RocketMQ's Java client in a version that reconnects after {@code GO_AWAY}.
-     * TernMQ's client, which does not reconnect, reports the same language and version. It is told apart by using JSON
-     * headers only for TernMQ's own request codes.
+     * TernMQ's client reports the same language and version, but does not reconnect. The header format tells them
+     * apart: TernMQ's client uses JSON headers only for TernMQ's own request codes.
      */
     static boolean isFollowedBy(RemotingFrame request) {
         return request.version() > RemotingVersion.V5_3_1

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the connections of one event loop share during one leadership. Confined to that loop, except where noted. */
+/**
+ * The state that the connections of one event loop share during one leader term. Confined to that loop, except where
+ * noted.
+ */
 public final class LoopContext {
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final long SWEEP_MS = 1_000;

@@ -8,7 +8,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 final class PendingCalls {
     private static final int COUNT_MAX = 256;
 
-    /** Leaves bits free for a gateway to add the shard number. */
+    /** Limits the request id (opaque) to 26 bits, so that a gateway can add the shard number. */
     private static final int OPAQUE_MASK = (1 << 26) - 1;
 
     private final Int2ObjectHashMap<ClientCall.ResponseListener> listeners = new Int2ObjectHashMap<>();

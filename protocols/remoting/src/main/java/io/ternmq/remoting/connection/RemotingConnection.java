@@ -67,7 +67,7 @@ public final class RemotingConnection implements Caller {
     private int requestsInFlight;
     private long requestBytes;
 
-    /** Also set if the channel is open but {@linkplain #retire detached}. */
+    /** True once the channel is closed, or the connection is {@linkplain #retire detached} from its shard. */
     private volatile boolean disconnected;
 
     private int waitingPulls;
@@ -128,8 +128,8 @@ public final class RemotingConnection implements Caller {
     }
 
     /**
-     * Returns the follower that the client connected through, if that follower reads the records from its own replica;
-     * otherwise an empty string.
+     * Returns the follower through which the client connected, or an empty string. A follower is returned only if it
+     * serves records from its own replica.
      */
     public String follower() {
         return origin == null ? "" : origin.follower();
@@ -287,7 +287,8 @@ public final class RemotingConnection implements Caller {
     }
 
     void membersChanged(String group) {
-        if (changedGroups.add(group)) { // Otherwise a notification is pending; thousands of members may join at once.
+        // If the group is already in the set, a notification is pending. One notification then covers many joins.
+        if (changedGroups.add(group)) {
             execute(this::notifyMembershipChanges);
         }
     }
@@ -398,7 +399,7 @@ public final class RemotingConnection implements Caller {
         return followsGoAway && origin == null;
     }
 
-    /** Stops taking requests. Once those in flight have their responses, detaches the connection from its shard. */
+    /** Stops taking requests. Detaches the connection from its shard once all in-flight requests are answered. */
     void retire() {
         ChannelHandlerContext handler = channel.pipeline().context(RemotingConnectionHandler.class);
         if (goAway == null) {
@@ -583,8 +584,8 @@ public final class RemotingConnection implements Caller {
     }
 
     /**
-     * Resumes reading once the in-flight requests are down to half of their limit, so that reading does not pause and
-     * resume on every request.
+     * Resumes reading once the number of in-flight requests has fallen to half the limit. The margin keeps reading from
+     * pausing and resuming on every request.
      */
     private void resumeReading() {
         if (readPaused

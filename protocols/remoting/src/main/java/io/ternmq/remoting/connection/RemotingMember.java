@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection as a member of groups: it encodes the requests that the server sends to its client. Thread-safe. */
+/**
+ * Represents a connection in consumer and producer groups, and encodes the server's requests to that client.
+ * Thread-safe.
+ */
 public final class RemotingMember implements DuplexConnection {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingMember.class);
 

@@ -58,7 +58,7 @@ public final class ShardAddressing {
         return hasShortNames(request) ? "e" : "queueId";
     }
 
-    /** Returns whether the request's fields have single-letter names. */
+    /** Returns whether the request's header fields have single-letter names. */
     public static boolean hasShortNames(RemotingFrame request) {
         return switch (request.code()) {
             case RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 ->

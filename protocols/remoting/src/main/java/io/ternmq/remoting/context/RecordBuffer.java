@@ -72,7 +72,7 @@ public final class RecordBuffer implements RecordSink {
         return savedBytes;
     }
 
-    /** Like {@link #accept}, but writes the record in full, and later records are not compacted against it. */
+    /** Like {@link #accept}, but writes the record uncompacted. Later compact records do not refer to it. */
     public boolean acceptInFull(DirectBuffer buffer, int index, int length, long offset) {
         if (compact == null) {
             return accept(buffer, index, length, offset);
@@ -89,7 +89,7 @@ public final class RecordBuffer implements RecordSink {
         view.wrap(memory, memory.position(), memory.remaining());
     }
 
-    /** Overwrites a field in the buffered copy of the last record, which must be in full. */
+    /** Overwrites a field in the buffered copy of the last record, which must be uncompacted. */
     public void setInt(int field, int value) {
         bytes.setInt(lastIndex + field, value);
     }

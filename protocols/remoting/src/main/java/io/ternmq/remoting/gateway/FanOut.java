@@ -38,7 +38,7 @@ final class FanOut {
         };
     }
 
-    /** @param responses at least one, with bodies that need no release */
+    /** @param responses the shards' responses, at least one; their bodies must not need releasing */
     static GatewayFrame merge(int code, List<GatewayFrame> responses) {
         List<GatewayFrame> successes =
                 responses.stream().filter(GatewayFrame::isSuccess).toList();
@@ -62,8 +62,8 @@ final class FanOut {
     }
 
     /**
-     * Returns whether one shard's error response may be ignored in the merge. An unavailable shard fails an admin
-     * request, but not a heartbeat or lock request, which clients repeat anyway.
+     * Returns whether one shard's error response may be ignored in the merge. An admin request fails if any shard is
+     * unavailable. A heartbeat or lock request does not, because clients repeat it anyway.
      */
     private static boolean isTolerated(int request, int response) {
         if (isAdminOfAllShards(request)) {

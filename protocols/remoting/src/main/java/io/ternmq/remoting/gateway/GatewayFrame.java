@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response or a request on its way to the client.
+ * A response or request that the gateway sends to the client.
  *
- * @param fields modifiable
+ * @param fields the header fields; the map may be modified
  */
 record GatewayFrame(int code, @Nullable String remark, Map<String, String> fields, ByteBuf body) {
 

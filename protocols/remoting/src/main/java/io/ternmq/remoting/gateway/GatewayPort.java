@@ -7,7 +7,7 @@ import io.ternmq.remoting.connection.AdmissionControl;
 /**
  * The state shared by the connections of one gateway port.
  *
- * @param externalAddress empty on a port for reads from a follower
+ * @param externalAddress the HOST:PORT at which clients reach this port; empty if the port serves follower reads
  */
 record GatewayPort(
         ShardDialer dialer,

@@ -41,13 +41,19 @@ final class GatewaySession {
     private static final long SWEEP_MS = 1_000;
     private static final long RECONNECT_MS = 200;
 
-    /** Clients send a heartbeat every 30 s. */
+    /** The maximum age of a heartbeat that is resent to a new leader. Clients send one every 30 s. */
     private static final long HEARTBEAT_REPEATED_MS_MAX = 60_000;
 
-    /** When to forget a request, because shards do not respond to some failed ones. No request takes this long. */
+    /**
+     * How long to wait for a response before forgetting the request. Shards do not respond to some failed requests. No
+     * request takes this long to run.
+     */
     private static final long PENDING_MS_MAX = 15 * 60_000;
 
-    /** Limits the admin requests to all shards, whose responses are held until the last one arrives. */
+    /**
+     * The maximum number of pending admin requests that go to all shards. Each holds its responses in memory until the
+     * last shard has responded.
+     */
     private static final int ADMIN_REQUESTS_MAX = 64;
 
     /** The heap estimate of a request, in its tunnel or while it awaits its response. */
@@ -56,7 +62,7 @@ final class GatewaySession {
     /** The heap estimate of a tunnel. */
     private static final int TUNNEL_BYTES = 4 * 1024;
 
-    /** The number of low bits in the opaque of a request to the client that identify the sending shard. */
+    /** In a request to the client, this many low bits of the request id (opaque) identify the sending shard. */
     private static final int SHARD_BITS = 5;
 
     private final GatewayPort port;
@@ -88,7 +94,7 @@ final class GatewaySession {
         final long sinceMs;
         final BitSet shards = new BitSet();
 
-        /** Null unless all shards got the request. */
+        /** The responses so far, if the request was sent to all shards; otherwise null. */
         @Nullable
         List<GatewayFrame> responses;
 
@@ -272,8 +278,7 @@ final class GatewaySession {
 
     private void onResponse(int shard, int opaque, GatewayFrame response) {
         if (opaque == heartbeatOpaque && response.code() == ResponseCode.NO_PERMISSION) {
-            // Drops the rejected heartbeat; otherwise a few unauthenticated clients could use up the memory shared by
-            // all connections.
+            // Do not keep a rejected heartbeat. A few unauthenticated clients could use up the shared memory that way.
             forgetHeartbeat();
         }
         Pending request = pending.get(opaque);
@@ -343,7 +348,10 @@ final class GatewaySession {
         }
     }
 
-    /** Returns whether the request is safe to repeat, so that it may be failed even if the shard has executed it. */
+    /**
+     * Returns whether the request is safe to repeat. If so, the client may get an error even though the shard may have
+     * executed the request.
+     */
     private static boolean isRepeatable(int code) {
         return switch (code) {
             case RequestCode.PULL_MESSAGE,

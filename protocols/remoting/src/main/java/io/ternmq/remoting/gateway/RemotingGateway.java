@@ -49,7 +49,7 @@ public final class RemotingGateway implements AutoCloseable {
      * Serves all shards on one port.
      *
      * @param address HOST:PORT at which clients reach that port
-     * @param idHost that address for message ids
+     * @param idHost the same address, in the form that is written into message ids
      * @throws CannotListenException if the port is in use
      */
     public void serveExternal(int port, String address, HostAddress idHost) {

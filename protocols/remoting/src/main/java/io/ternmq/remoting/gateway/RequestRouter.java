@@ -21,7 +21,10 @@ final class RequestRouter {
 
     private static final int NO_SHARD = -1;
 
-    /** The client is not authenticated yet, and a parsed body takes many times its size. */
+    /**
+     * The largest lock request body that is parsed for routing. It is small because the client is not authenticated
+     * yet, and parsing takes many times the body's size in memory.
+     */
     private static final int PARSED_LOCK_BYTES_MAX = 64 * 1024;
 
     private final ShardDialer dialer;
@@ -41,8 +44,8 @@ final class RequestRouter {
     }
 
     /**
-     * Returns a shard number or {@link #ALL_SHARDS}. A request that concerns no queue or message goes to the first
-     * shard, which passes changes of topics and groups on to the others.
+     * Returns a shard number or {@link #ALL_SHARDS}. A request that concerns no queue or message goes to shard 0, which
+     * propagates changes of topics and groups to the other shards.
      *
      * @throws BadFieldException if the request does not say which shard it is for
      */
@@ -118,8 +121,8 @@ final class RequestRouter {
     }
 
     /**
-     * Returns whether the request must name a shard, because clients would mistake the first shard's response for the
-     * whole server's.
+     * Returns whether the request must name a shard. Such a request cannot default to shard 0, because clients would
+     * assume that the response covers the whole server.
      */
     private static boolean needsBrokerName(int code) {
         return switch (code) {
@@ -137,8 +140,8 @@ final class RequestRouter {
     }
 
     /**
-     * Returns the shard of a merged queue. A send goes to shard 0 instead if that shard lacks the topic, because only
-     * shard 0 creates topics.
+     * Returns the shard of a merged queue. If the queue's shard lacks the topic, a send goes to shard 0 instead,
+     * because only shard 0 creates topics.
      */
     private int ofMergedQueue(RemotingFrame request, int queueId) {
         int shard = queueId % dialer.shardCount();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseConverter {
 
-    /** The start of a queue as the shards write it. */
+    /** Matches the start of a queue's JSON object in a shard's response. */
     private static final Pattern QUEUE =
             Pattern.compile("\\{\"brokerName\":\"[^\"]*\",(\"offset\":-?\\d+,)?\"queueId\":(\\d+)");
 
@@ -39,7 +39,7 @@ final class ResponseConverter {
     /** Converts a shard's response to a request with the given code, and takes ownership of its body. */
     GatewayFrame response(int request, GatewayFrame response, int shard, boolean isMerged) {
         Map<String, String> fields = response.fields();
-        // An abridged heartbeat could not be repeated to a new leader.
+        // Make clients send full heartbeats, because only a full one can be resent to a new leader.
         fields.replace("IS_SUPPORT_HEART_BEAT_V2", "false");
         if (idHost == null) {
             return response;
@@ -94,8 +94,8 @@ final class ResponseConverter {
     }
 
     /**
-     * Rewrites the records, because clients derive a message's id from its record. A host address of the other IP
-     * version has another length, and is left unchanged.
+     * Rewrites the records, because clients derive a message's id from its record. A record's host address is left
+     * unchanged if its IP version differs from the new address, because the lengths differ.
      */
     private void records(ByteBuf records, int shard, boolean isMerged, HostAddress host) {
         byte[] hostBytes = new byte[host.encodedLength()];

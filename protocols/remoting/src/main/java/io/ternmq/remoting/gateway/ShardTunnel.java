@@ -25,7 +25,7 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
     private final int shard;
     private final Channel channel;
 
-    /** The frames that wait for the connection. */
+    /** The frames to send once the tunnel is connected. */
     private final Queue<Unsent> waiting = new ArrayDeque<>();
 
     private long unsentBytes;
@@ -51,7 +51,7 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
                 }));
     }
 
-    /** @param heldBytes admitted for the frame, and released once it is sent */
+    /** @param heldBytes the memory reserved for the frame; released once the frame is sent */
     void write(ByteBuf frame, int heldBytes) {
         unsentBytes += frame.readableBytes();
         if (channel.isActive()) {

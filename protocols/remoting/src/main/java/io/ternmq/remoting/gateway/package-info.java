@@ -1,6 +1,6 @@
 /**
- * The ports on which a node serves clients, whichever node leads a shard: the external address, and the ports for reads
- * from followers. Requests pass through tunnels unchanged, so the leaders verify their signatures and process them.
+ * Gateway ports, on which a node serves clients even if it is not the leader: the external address, and the ports for
+ * follower reads. Requests pass through tunnels unchanged, so the leaders verify their signatures and process them.
  * Start at {@link io.ternmq.remoting.gateway.RemotingGateway}.
  */
 @NullMarked

@@ -16,7 +16,7 @@ public final class LaneFields {
 
     private LaneFields() {}
 
-    /** Returns the request's canary lane, or an empty string for the base lane of ordinary consumers. */
+    /** Returns the request's canary lane, or an empty string for regular consumers. */
     public static String lane(RemotingFrame request) {
         String lane = Objects.requireNonNullElse(request.get(LANE), "");
         if (lane.length() > Receive.LANE_CHARS_MAX) {

@@ -5,8 +5,8 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 
 /**
- * The limits beyond which POP requests are rejected. Limits that merely cap a requested value are in the broker's
- * remoting profile.
+ * Limits for POP requests; a request outside them is rejected. Other limits only cap a requested value, and those are
+ * in the broker's remoting profile.
  */
 final class LeaseLimits {
 

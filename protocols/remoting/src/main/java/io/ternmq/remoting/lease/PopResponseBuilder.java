@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a POP response. Records are sent as stored, except that the redelivery count is updated and retry topic
- * messages are rewritten. TernMQ's client may get the remaining records in compact form.
+ * messages are rewritten. TernMQ's client may get the records that are unchanged in compact form.
  */
 final class PopResponseBuilder implements ReceiveCollector {
     /** A placeholder for the id of RocketMQ's internal revive queue. */

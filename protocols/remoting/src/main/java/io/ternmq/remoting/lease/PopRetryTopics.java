@@ -7,7 +7,9 @@ import io.ternmq.protocol.remoting.ReceiptHandle;
 final class PopRetryTopics {
     private PopRetryTopics() {}
 
-    /** Returns the topic that stores the message, given the marker and the topic name used by the client. */
+    /**
+     * Returns the topic that stores the message. {@code mark} says whether that is {@code topic} or the retry topic.
+     */
     static String realTopic(char mark, String topic, String group) {
         return LeaseHandle.storedTopic(group, topic, mark != ReceiptHandle.OF_TOPIC);
     }

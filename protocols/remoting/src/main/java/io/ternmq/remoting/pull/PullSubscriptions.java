@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the subscription of a pull from the request, the group's heartbeats or a query to the client. Confined to
- * one event loop.
+ * Finds the subscription for a pull. It comes from the request, from the group's heartbeats, or from a query to the
+ * client. Confined to one event loop.
  */
 final class PullSubscriptions {
     private final GroupMembers members;
@@ -102,7 +102,7 @@ final class PullSubscriptions {
         }
     }
 
-    /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
+    /** Rejects the pull. If the group or topic is missing or disabled, reports that instead of the given reason. */
     private static void reject(Exchange exchange, PullRequest pull, int code, String reason) {
         try {
             exchange.session().check(pull.consumerGroup(), pull.topic(), pull.queueId());

@@ -21,7 +21,8 @@ public final class SubscriptionCache {
 
     /** Returns the parsed subscription, with version 0. */
     public TopicSubscription get(String topic, String expressionType, String expression) {
-        if (expression.length() > TopicSubscription.EXPRESSION_CHARS_MAX) { // Invalid, and too large to cache.
+        // An expression this long is invalid, so do not cache it.
+        if (expression.length() > TopicSubscription.EXPRESSION_CHARS_MAX) {
             return TopicSubscription.parse(topic, expressionType, expression, 0);
         }
         return byKey.computeIfAbsent(

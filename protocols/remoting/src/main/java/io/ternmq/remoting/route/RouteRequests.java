@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Handles route lookups and topic listings. */
 public final class RouteRequests {
 
-    /** The suffix of a shard's second, write-only broker name. */
+    /** Each shard has a second, write-only broker name, which ends with this suffix. */
     public static final String PROXY_SUFFIX = "-2";
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";

@@ -52,7 +52,7 @@ final class SendResponder implements ProduceCallback {
                 .field("queueOffset", stored.offset(0))
                 .field(
                         PropertyNames.MSG_REGION,
-                        PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
+                        PropertyNames.DEFAULT_REGION) // Without this field, clients do not send message traces.
                 .field(PropertyNames.TRACE_ON, "true")
                 .field("recallHandle", stored.recallHandle(brokerName))
                 .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored));

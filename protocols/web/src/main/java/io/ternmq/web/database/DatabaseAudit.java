@@ -10,7 +10,10 @@ import io.ternmq.runtime.message.MessageIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The audit log of a queue in a database: the messages of an internal topic, retained like all others. Blocks. */
+/**
+ * The audit log of a queue in a database. Entries are messages in an internal topic, with normal retention. All methods
+ * block.
+ */
 final class DatabaseAudit {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAudit.class);

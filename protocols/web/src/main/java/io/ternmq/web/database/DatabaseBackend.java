@@ -35,15 +35,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a queue in a database to an HTTP server. Several may run on the same tables: all evaluate the alert rules,
- * and the one that holds a lease notifies. Thread-safe.
+ * The HTTP server's backend for a queue in a database. Several servers may use the same tables. All of them evaluate
+ * the alert rules, but only the holder of a lease sends notifications. Thread-safe.
  */
 public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
-    /** The maximum delay until a change to a user, or a settlement, made on another server takes effect here. */
+    /** The longest time until this server sees a user change or a message settlement made on another server. */
     private static final long REFRESH_MS = 250;
 
-    /** After this long without contact, the server is not ready. */
+    /** The server reports that it is not ready after this long without contact with the database. */
     private static final long STALE_MS_MAX = 10_000;
 
     private static final String ALERT_LEASE = "alerts";
@@ -66,7 +66,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
     /**
      * @param name the server's name in notifications
-     * @param directory the disk that process metrics report
+     * @param directory a directory on the disk whose usage the metrics report
      * @param recordsHistory whether to sample the key metrics into that directory
      */
     public record Options(

@@ -38,11 +38,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends, receives and settles over HTTP for a queue in a database. Any server can settle the leases of another. */
+/**
+ * Handles HTTP sends, receives and acknowledgements for a queue in a database. A message received through one server
+ * can be settled through any other.
+ */
 final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
 
     /**
-     * The minimum wait. A receive reads the database in the background, so it needs time even with no wait requested.
+     * The minimum wait of a receive. Even a receive that asks for no wait needs time for the background database read.
      */
     private static final long WAIT_MS_MIN = 1_000;
 
@@ -149,7 +152,9 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         return leasing;
     }
 
-    /** Checks the rights against the users in the database, since another server may have just changed them. */
+    /**
+     * Checks permissions against the database rather than the cache, since another server may have just changed them.
+     */
     private CompletableFuture<Taken> deliver(
             GroupMember member,
             List<LeasedMessage> leased,

@@ -120,7 +120,7 @@ final class DatabaseSends {
         return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
     }
 
-    /** Sets the property as a system property if it is one, and otherwise adds it to {@code userProperties}. */
+    /** Sets a system property on the message. Any other property is added to {@code userProperties} instead. */
     private static Message with(Message message, String name, String value, Map<String, String> userProperties) {
         return switch (name) {
             case PropertyNames.UNIQUE_KEY -> value.isEmpty() ? message : message.id(value);

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatabaseSettings implements SettingStore {
 
-    /** The users and tokens together are one entry, which every server reads after each change. */
+    /**
+     * The size limit for all users and tokens together. They form one entry, which every server rereads after a change.
+     */
     private static final int ACCOUNT_BYTES_MAX = 1_000_000;
 
     private static final String SPACE = "server";
@@ -54,7 +56,7 @@ final class DatabaseSettings implements SettingStore {
         return Collections.unmodifiableMap(cached);
     }
 
-    /** Brings the copy up to date, which takes one statement if nothing has changed. */
+    /** Updates the cache from the database. This takes only one SQL statement if nothing has changed. */
     synchronized void refresh() {
         long current = EngineFailures.call(() -> state.stamp(SPACE));
         if (current == stamp) {

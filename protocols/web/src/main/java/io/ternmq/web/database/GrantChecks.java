@@ -26,7 +26,7 @@ final class GrantChecks {
 
     private GrantChecks() {}
 
-    /** Executes the call if the principal is authorized, and filters the result by its view rights. */
+    /** Executes the call if the principal is authorized, and filters the result to what the principal may view. */
     static @Nullable Object invoke(Principal principal, AdminCall call, AdminAreas target) {
         if (call.operation().requiredRole() != Role.APPLICATION) {
             return call.applyTo(target);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpMembers implements AutoCloseable {
 
-    /** The maximum number of pairs of group and topic that are consumed at once. */
+    /** The maximum number of (group, topic) pairs that this server consumes at once. */
     private static final int COUNT_MAX = 1_024;
 
     private static final long IDLE_MS_MAX = 10_000;
@@ -148,7 +148,7 @@ final class HttpMembers implements AutoCloseable {
         }
     }
 
-    /** @param held null if the database is unreachable */
+    /** @param held the state of the leased messages; null if the database is unreachable */
     private synchronized void synced(Key key, Membership membership, DetachedLeases.@Nullable Held held) {
         membership.isSyncing = false;
         if (held == null || joined.get(key) != membership || membership.member.isCompletedExceptionally()) {

@@ -11,7 +11,7 @@ final class TopicProvisioner implements ProvisioningProvider<ConsumerProperties,
 
     record Topic(String getName) implements ProducerDestination, ConsumerDestination {
 
-        /** The binder's partitions do not correspond to the topic's partitions. */
+        /** Returns the topic name for every partition, because the binder's partitions are unrelated to the topic's. */
         @Override
         public String getNameForPartition(int partition) {
             return getName;

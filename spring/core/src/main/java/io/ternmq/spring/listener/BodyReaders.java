@@ -24,9 +24,9 @@ import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
 /**
- * Builds the function from a received message to a listener's body parameter, or to an element of its batch. Every
- * shape ({@code T}, {@code Optional<T>}, {@code Message<T>}, nested in any order) ends in the same conversion and
- * validation. Thread-safe.
+ * Builds the functions that convert a received message to a listener's body parameter or batch element. The body is
+ * converted and validated in the same way for {@code T}, {@code Optional<T>}, {@code Message<T>} and any nesting of
+ * these. Thread-safe.
  */
 final class BodyReaders {
 

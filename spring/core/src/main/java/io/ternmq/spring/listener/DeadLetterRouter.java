@@ -9,14 +9,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.springframework.util.ClassUtils;
 
-/** Routes the dead letters of one group, by their original topic, to the handler of the listener's class. Thread-safe. */
+/**
+ * Routes each dead letter of one group to the handler in the class that listens to the message's original topic.
+ * Thread-safe.
+ */
 final class DeadLetterRouter {
 
     private final String group;
     private final Predicate<String> hasListener;
     private final List<Route> routes = new CopyOnWriteArrayList<>();
 
-    /** @param topics empty for a handler that names the group and takes all of its dead letters */
+    /** @param topics the original topics to handle; empty if the handler takes all dead letters of the group */
     private record Route(Method method, Set<String> topics, ListenerCalls calls) {
 
         boolean overlaps(Set<String> others) {

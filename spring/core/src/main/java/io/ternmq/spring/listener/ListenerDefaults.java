@@ -26,7 +26,10 @@ public record ListenerDefaults(
         Duration closeTimeout,
         Optional<Executor> executor) {
 
-    /** Below Spring's 30 s per shutdown phase, so that listeners leave their groups before other beans stop. */
+    /**
+     * Shorter than Spring's 30 s timeout per shutdown phase, so that listeners leave their groups before other beans
+     * stop.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(25);
 
     /** The built-in defaults, without a group. */

@@ -13,7 +13,7 @@ final class ListenerStartRetries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerStartRetries.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-    /** Its thread exits when idle. */
+    /** Schedules the retries. Its thread exits when idle. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(task, "ternmq-listeners-start");
         thread.setDaemon(true);

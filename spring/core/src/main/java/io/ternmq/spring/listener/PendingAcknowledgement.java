@@ -58,7 +58,7 @@ final class PendingAcknowledgement implements Acknowledgement {
                 throw new IllegalStateException(
                         "no acknowledgement within " + timeout + " after the listener returned", e);
             }
-            await(timeout); // the acknowledgement raced with the timeout
+            await(timeout); // the acknowledgement arrived just at the timeout, so use its outcome
         }
     }
 }

@@ -25,7 +25,8 @@ final class DatabaseEmulation {
     private final Map<ReceivedMessage, String> groups = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
-     * The claims, keyed by group and message id. Each future completes with true if the claiming transaction commits.
+     * The messages that transactions have claimed through {@code once}, keyed by group and message id. Each future
+     * completes with true if the claiming transaction commits.
      */
     private final Map<List<String>, CompletableFuture<Boolean>> claims = new ConcurrentHashMap<>();
 

@@ -60,8 +60,8 @@ final class TestQueues implements QueueLocation {
     }
 
     /**
-     * Returns the DataSource, or a placeholder if there is none. A test slice may have no database, and then no
-     * transaction can match the placeholder.
+     * Returns the DataSource, or a placeholder that matches no transaction. The placeholder is for test slices without
+     * a database.
      */
     private Object dataSource(ConnectionProperties properties) {
         String name = properties.dataSource();

@@ -38,7 +38,7 @@ public final class SkippedTests {
         System.out.println(lines.isEmpty() ? "No test was skipped." : String.join("\n", lines));
     }
 
-    /** @param since reports of earlier builds are ignored */
+    /** @param since the start of this build; older reports are ignored */
     static List<String> describe(Path checkout, Instant since) throws IOException {
         Map<String, List<String>> classesByReason = new TreeMap<>();
         try (Stream<Path> reports = Files.find(

@@ -18,7 +18,10 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Shows listeners with their lag and dead letters, starts, stops, pauses and resumes them, and retries dead letters. */
+/**
+ * The actuator endpoint for listeners. It shows their lag and dead letters, and can retry dead letters. It also starts,
+ * stops, pauses and resumes listeners.
+ */
 @Endpoint(id = "ternmq")
 public final class ListenersEndpoint {
 

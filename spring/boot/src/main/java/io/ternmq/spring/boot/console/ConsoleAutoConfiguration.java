@@ -28,7 +28,7 @@ public final class ConsoleAutoConfiguration {
     @ConditionalOnClass(name = CONSOLE)
     static final class Present {
 
-        /** Not lazy even if the application's beans are, because nothing injects it. */
+        /** Always created eagerly, even with lazy initialization, because no other bean injects the console. */
         @Bean
         @Lazy(false)
         @ConditionalOnMissingBean

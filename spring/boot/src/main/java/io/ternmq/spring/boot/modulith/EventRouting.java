@@ -21,8 +21,9 @@ import org.springframework.modulith.events.support.BrokerRouting;
 final class EventRouting {
 
     /**
-     * The characters to replace in a target. Modulith derives a target such as {@code order.OrderPlaced} from the
-     * event's class name. A topic name cannot contain dollar signs, and existing topics have hyphens for the dots.
+     * Matches the characters that become hyphens in a topic name. They occur in targets that Modulith derives from a
+     * class name, such as {@code order.OrderPlaced}. Dollar signs are illegal in topic names. Dots are replaced to
+     * match the names of existing topics.
      */
     private static final Pattern CLASS_NAME_SEPARATOR = Pattern.compile("[.$]");
 
