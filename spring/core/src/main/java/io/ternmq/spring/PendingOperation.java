@@ -85,7 +85,7 @@ sealed interface PendingOperation {
         public void rollback() {}
     }
 
-    /** A message that the database commits with the transaction; only its future is pending. */
+    /** A message that is already stored in the transaction. The commit only has to complete its receipt. */
     record JoinedSend(SendReceipt stored, CompletableFuture<SendReceipt> receipt) implements PendingOperation {
 
         @Override

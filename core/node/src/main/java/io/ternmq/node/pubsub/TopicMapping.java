@@ -121,7 +121,7 @@ public final class TopicMapping {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "New MQTT first levels such as '{}' share the topic {}: mqtt.topics-max is {}",
+                    "Topic '{}' was not created, so its MQTT messages are stored in {}: mqtt.topics-max ({}) is reached",
                     own.topic(),
                     Names.DEVICES_TOPIC,
                     config.topicsMax());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * for this. Shard thread only.
  */
 final class AudienceRules {
-    /** The maximum number of in-flight messages per queue that are reserved for the consumers of a specific topic. */
+    /** A retry topic holds messages of several topics. At most this many per queue may wait for another consumer. */
     static final int RESERVED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
     /**
      * The maximum number of in-flight messages per queue that are assigned to canary lanes. Further messages go to

@@ -147,8 +147,8 @@ final class MessageLease implements Deadlines.Timed {
     }
 
     /**
-     * Restores the lease after a restart. A delayed message gets at least one more attempt, because the consumer's
-     * retry limit is not persisted.
+     * Restores the lease after a restart. A message that waits for its retry gets at least one more attempt, because
+     * the consumer's retry limit is not stored.
      *
      * @param isPersisted whether the log lists this message individually, rather than as part of an offset range
      */

@@ -90,7 +90,7 @@ final class TopicLeasing implements TopicConsumption {
         this.plan = plan;
         this.topic = topic;
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
-        // Only a remote engine exceeds RECEIVE_MAX. It never has a manual clock, so its timer runs in real time.
+        // Limiting the workers needs a real-time timer. Only the remote engine receives in bulk, and it always has one.
         boolean isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
         this.workers = new Workers<>(
                 executor, plan.concurrency(), engine::nanoTime, new Work(), isBulk ? engine::schedule : null);
