@@ -20,4 +20,9 @@ public interface EntryCommitter {
      * @throws RuntimeException if another node may be the leader; the log must then be closed and reopened
      */
     default void confirmLeadership() {}
+
+    /** Returns whether all replicas are known to run a version that looks up id ranges. Thread-safe. */
+    default boolean areReplicasUpgraded() {
+        return true;
+    }
 }

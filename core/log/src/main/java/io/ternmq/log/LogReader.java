@@ -311,6 +311,46 @@ public final class LogReader {
         return hashes.toLongArray();
     }
 
+    /**
+     * Reads the message at a position, and the messages after it in its entry up to the next one with indexed keys.
+     * Those share one entry of the key index: see {@link io.ternmq.protocol.message.IdRange}. A deleted or corrupt
+     * message does not hide the others.
+     *
+     * @param position a position from the key index
+     */
+    void readIdRange(long position, RecordSink sink, ReadScratch scratch) {
+        ReadStatus unused = readWithRetry(position, scratch, segment -> {
+            long limit = Math.min(segment.end(), bounds.committedPosition());
+            switch (entryLocator.find(segment, position, limit, scratch)) {
+                case MESSAGE, DAMAGED_MESSAGE -> deliverIdRange(scratch.entry(), sink);
+                case NO_ENTRY -> reportNoEntry(position);
+                case NO_MESSAGE -> {}
+            }
+            return ReadStatus.READ;
+        });
+    }
+
+    private void deliverIdRange(EntryView entry, RecordSink sink) {
+        do {
+            if (entry.kind() != RecordKind.MESSAGE || isDeleted(entry)) {
+                continue;
+            }
+            if (!entry.isRecordValid()) {
+                reportDamaged(entry);
+            } else if (!deliver(entry, sink)) {
+                return;
+            }
+        } while (entry.nextRow() && entry.keyCount() == 0);
+    }
+
+    private void reportDamaged(EntryView entry) {
+        corruptionTracker.report(entry.recordPosition(), entry.recordBytes(), "the record does not match its checksum");
+    }
+
+    private void reportNoEntry(long position) {
+        corruptionTracker.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
+    }
+
     private boolean isIndexed(int queueNo, long position, ReadScratch scratch) {
         long offset = scratch.view().getLong(MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN);
         IndexEntries entries = scratch.entries();
@@ -361,12 +401,8 @@ public final class LogReader {
                         ? ReadStatus.READ
                         : ReadStatus.NONE;
             }
-            case DAMAGED_MESSAGE ->
-                corruptionTracker.report(
-                        position, scratch.entry().recordBytes(), "the record does not match its checksum");
-            case NO_ENTRY ->
-                corruptionTracker.report(
-                        position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
+            case DAMAGED_MESSAGE -> reportDamaged(scratch.entry());
+            case NO_ENTRY -> reportNoEntry(position);
             case NO_MESSAGE -> {
                 return ReadStatus.NONE;
             }

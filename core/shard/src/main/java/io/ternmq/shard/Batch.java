@@ -63,6 +63,10 @@ final class Batch implements Decision, StagedChanges.Target {
 
     private @Nullable Command waiting;
     private boolean begun;
+
+    /** The id range of the current command's last message, or 0. */
+    private long idRangeHash;
+
     private final AtomicLong appendedMessages = new AtomicLong();
 
     /** A topic that the current command created or changed, with its previous value for rollback. */
@@ -118,6 +122,7 @@ final class Batch implements Decision, StagedChanges.Target {
             begun = true;
         }
         waiting = null;
+        idRangeHash = 0;
         log.beginCommand();
         if (tryDecide(command)) {
             isDecided = true;
@@ -339,8 +344,11 @@ final class Batch implements Decision, StagedChanges.Target {
     public void append(EncodedMessage message, int queueNo) {
         long offset = log.nextOffset(queueNo);
         long[] keys = state.topics().isCompacted(queueNo) ? message.keyHashesIn(queueNo) : message.keyHashes();
+        long rangeHash = keys.length == 1 ? message.idRangeHash() : 0;
+        int keyCount = rangeHash != 0 && rangeHash == idRangeHash ? 0 : keys.length;
+        idRangeHash = rangeHash;
         long position = log.appendMessage(
-                message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), keys, keys.length);
+                message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), keys, keyCount);
         message.appended(offset, position);
         bytes += message.length();
         staged.add(queueNo, message.tagHash(), offset);

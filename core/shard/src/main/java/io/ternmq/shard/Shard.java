@@ -284,6 +284,11 @@ public final class Shard implements AutoCloseable {
         return log.queues();
     }
 
+    /** Returns whether all replicas, if there are any, run a version that looks up id ranges. Thread-safe. */
+    public boolean areReplicasUpgraded() {
+        return loop.areReplicasUpgraded();
+    }
+
     /** Returns the key index, usable from any broker thread. */
     public KeyIndex keys() {
         return log.keys();

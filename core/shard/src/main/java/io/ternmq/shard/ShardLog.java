@@ -14,6 +14,7 @@ import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
 import java.io.IOException;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class ShardLog implements AutoCloseable {
     private final ShardState state;
     private final Catalog catalog = new Catalog();
     private boolean replicated;
+    private BooleanSupplier areReplicasUpgraded = () -> true;
     private boolean earlyAck;
     private boolean isStateCurrent = true;
 
@@ -128,6 +130,7 @@ public final class ShardLog implements AutoCloseable {
     public void commitBy(EntryCommitter committer) {
         log.setCommitter(committer);
         replicated = true;
+        areReplicasUpgraded = committer::areReplicasUpgraded;
     }
 
     /**
@@ -173,6 +176,10 @@ public final class ShardLog implements AutoCloseable {
     @Nullable
     RetriedSends retriedSends() {
         return recentSends == null ? null : new RetriedSends(recentSends, log);
+    }
+
+    boolean areReplicasUpgraded() {
+        return areReplicasUpgraded.getAsBoolean();
     }
 
     boolean isReplicated() {

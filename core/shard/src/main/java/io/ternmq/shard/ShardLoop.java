@@ -283,6 +283,11 @@ final class ShardLoop {
         retentionTask.setPeerGroups(peers);
     }
 
+    /** Thread-safe. */
+    boolean areReplicasUpgraded() {
+        return opened.areReplicasUpgraded();
+    }
+
     Leases leases() {
         return leases;
     }

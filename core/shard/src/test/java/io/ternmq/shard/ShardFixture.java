@@ -3,6 +3,7 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.EntryCommitter;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
@@ -47,6 +48,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +80,7 @@ final class ShardFixture implements AutoCloseable {
     private TransactionSettings transactions = TransactionSettings.DEFAULT;
     private int openMessagesMax = 100_000;
     private @Nullable RecentSends recentSends;
+    private boolean hasOlderReplica;
     private Shard shard;
     private CommitLog commitLog;
 
@@ -156,6 +159,13 @@ final class ShardFixture implements AutoCloseable {
         return this;
     }
 
+    /** Reopens the shard as the leader of a replica that runs an older version. */
+    ShardFixture withOlderReplica() {
+        hasOlderReplica = true;
+        restart();
+        return this;
+    }
+
     private Shard open() {
         ShardSettings shardSettings =
                 ShardSettings.of(settings, flush).withTransactions(transactions).withOpenMessagesMax(openMessagesMax);
@@ -163,6 +173,9 @@ final class ShardFixture implements AutoCloseable {
             Events listener = new Events();
             ShardLog log = ShardLog.open(shardSettings, directory.open(), clock, listener, recentSends);
             commitLog = log.log();
+            if (hasOlderReplica) {
+                log.commitBy(new OlderReplica());
+            }
             Shard opened = Shard.lead(shardSettings, log, clock, clock, listener);
             opened.transactions().setCheckHook(questions::add);
             return opened;
@@ -586,5 +599,15 @@ final class ShardFixture implements AutoCloseable {
 
         @Override
         protected void onRejected(ErrorCode reason, String detail) {}
+    }
+
+    private static final class OlderReplica implements EntryCommitter {
+        @Override
+        public void commit(ByteBuffer entries) {}
+
+        @Override
+        public boolean areReplicasUpgraded() {
+            return false;
+        }
     }
 }

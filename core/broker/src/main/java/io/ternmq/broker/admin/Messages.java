@@ -12,12 +12,12 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.PageSize;
+import io.ternmq.log.KeySearch;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
-import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
@@ -27,8 +27,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +40,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Browses and looks up messages. Admin threads only. */
@@ -262,20 +259,13 @@ public final class Messages implements MessageAdmin {
     }
 
     private long[] positionsByKey(MessageKeyQuery query) {
-        LongArrayList positions = new LongArrayList();
-        try {
-            shard.shard()
-                    .keys()
-                    .find(
-                            KeyHash.of(query.topic(), query.key()),
-                            query.fromMs(),
-                            hasMoved(query.topic()) ? Long.MAX_VALUE : query.toMs(),
-                            query.countMax() * CANDIDATES_PER_MESSAGE,
-                            positions);
-        } catch (IOException e) {
-            throw new UncheckedIOException("key index: a query failed", e);
-        }
-        return positions.toLongArray();
+        return new KeySearch(shard.shard().keys(), shard.reader(), shard.scratch())
+                .find(
+                        query.topic(),
+                        query.key(),
+                        query.fromMs(),
+                        hasMoved(query.topic()) ? Long.MAX_VALUE : query.toMs(),
+                        query.countMax() * CANDIDATES_PER_MESSAGE);
     }
 
     /** Returns index entries starting at an offset. Throws if the partition does not exist. */

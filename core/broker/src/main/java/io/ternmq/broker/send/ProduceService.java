@@ -207,6 +207,7 @@ public final class ProduceService {
         long[] sendHashes = new long[shard.retriedSends() == null ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
+        boolean usesIdRanges = shard.areReplicasUpgraded();
         Request request = null;
         int end = 0;
         writer.begin(produceRequest, topic.name());
@@ -230,7 +231,7 @@ public final class ProduceService {
                 answer.allocate(records, Math.max(end + length, 2 * records.capacity()));
             }
             messages[i] = isSimilar
-                    ? writer.writeSimilar(records, end, length)
+                    ? writer.writeSimilar(records, end, length, usesIdRanges)
                     : writer.writeAsTemplate(records, end, length);
             if (ids.length > 0) {
                 ids[i] = writer.messageId();

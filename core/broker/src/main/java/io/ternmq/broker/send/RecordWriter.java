@@ -38,6 +38,10 @@ final class RecordWriter {
     private final UniqueKeys uniqueKeys = new UniqueKeys();
     private final Map<String, byte[]> topicNames = new HashMap<>();
     private @Nullable RecordTemplate template;
+
+    /** The hash of the id range of the last message; null if that message is in no range. */
+    private long @Nullable [] idRange;
+
     private String lastTopic = "";
     private byte[] lastTopicBytes = {};
     private String topic = "";
@@ -80,10 +84,20 @@ final class RecordWriter {
         return template == null ? 0 : template.measure(fields);
     }
 
-    /** @param length the result of {@link #measureSimilar} */
-    EncodedMessage writeSimilar(UnsafeBuffer view, int at, int length) {
+    /**
+     * @param length the result of {@link #measureSimilar}
+     * @param usesIdRanges whether consecutive ids may share an entry in the key index
+     */
+    EncodedMessage writeSimilar(UnsafeBuffer view, int at, int length, boolean usesIdRanges) {
         RecordTemplate earlier = Objects.requireNonNull(template);
         earlier.encode(fields, view, at, length);
+        if (usesIdRanges && earlier.isInIdRange()) {
+            if (idRange == null) {
+                idRange = new long[] {earlier.idRangeHash(properties.topicSeed())};
+            }
+            return EncodedMessage.inIdRange(view, at, length, properties.tagHash(), idRange);
+        }
+        idRange = null;
         long[] keyHashes = {earlier.keyHash(properties.topicSeed())};
         return new EncodedMessage(view, at, length, properties.tagHash(), keyHashes);
     }
@@ -91,6 +105,7 @@ final class RecordWriter {
     /** Like {@link #write}, and keeps the parsed message as a template for later messages with similar properties. */
     EncodedMessage writeAsTemplate(UnsafeBuffer view, int at, int length) {
         EncodedMessage message = write(view, at, length, true);
+        idRange = null;
         if (template == null) {
             template = new RecordTemplate();
         }

@@ -205,6 +205,13 @@ public final class Replica implements EntryCommitter {
         }
     }
 
+    /** The version that introduced compact batches also introduced id ranges. */
+    @Override
+    public boolean areReplicasUpgraded() {
+        Consensus current = consensus;
+        return current != null && current.acceptsCompactBatches();
+    }
+
     private byte[] frame(Consensus target, long term, ByteBuffer entries) {
         ShardLog log = shardLog;
         ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());

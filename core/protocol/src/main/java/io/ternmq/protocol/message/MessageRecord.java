@@ -210,7 +210,10 @@ public final class MessageRecord {
     }
 
     private int propertiesLengthIndex() {
-        return topicIndex() + topicLength();
+        int at = topicLengthIndex();
+        return magic() == MessageRecordLayout.MAGIC_V2
+                ? at + Short.BYTES + buffer.getShort(at, BIG_ENDIAN)
+                : at + Byte.BYTES + buffer.getByte(at);
     }
 
     private int intAt(int field) {

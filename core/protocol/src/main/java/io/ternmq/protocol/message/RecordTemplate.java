@@ -34,6 +34,7 @@ public final class RecordTemplate {
     private int bodyAt;
     private int keyAt;
     private int keyEnd;
+    private boolean isInIdRange;
     private int flag;
     private int sysFlag;
     private int reconsumeTimes;
@@ -81,6 +82,7 @@ public final class RecordTemplate {
             return 0;
         }
         fields.propertiesBytes().getBytes(0, properties, 0, propertiesBytes);
+        isInIdRange = IdRange.follows(earlierProperties, properties, keyAt, keyEnd - keyAt);
         // Copy the new unique key into the template's properties, so that one comparison checks all the other bytes.
         System.arraycopy(properties, keyAt, earlierProperties, keyAt, keyEnd - keyAt);
         return Arrays.equals(properties, 0, propertiesBytes, earlierProperties, 0, propertiesBytes) && isKeyWhole()
@@ -106,6 +108,16 @@ public final class RecordTemplate {
     /** Returns the {@link KeyHash} of the unique key of the message last passed to {@link #measure}. */
     public long keyHash(long topicSeed) {
         return KeyHash.of(topicSeed, propertiesView, keyAt, keyEnd - keyAt);
+    }
+
+    /** Returns whether the message last passed to {@link #measure} is in the {@link IdRange} of the one before it. */
+    public boolean isInIdRange() {
+        return isInIdRange;
+    }
+
+    /** Returns the hash of the id range, if {@link #isInIdRange}. */
+    public long idRangeHash(long topicSeed) {
+        return IdRange.hash(topicSeed, propertiesView, keyAt);
     }
 
     /** Writes the record of the message last passed to {@link #measure}, as {@link MessageRecordEncoder} would. */

@@ -17,6 +17,7 @@ public final class EncodedMessage {
     private final int length;
     private final int tagHash;
     private final long[] keyHashes;
+    private boolean isInIdRange;
     private int keyedQueueNo = NO_QUEUE;
     private long[] keyedHashes = NO_KEYS;
     private long queueOffset = -1;
@@ -38,6 +39,21 @@ public final class EncodedMessage {
     /** Creates a message without indexed keys. */
     public EncodedMessage(DirectBuffer buffer, int index, int length, int tagHash) {
         this(buffer, index, length, tagHash, NO_KEYS);
+    }
+
+    /**
+     * Creates a message whose only key is the hash of its {@link io.ternmq.protocol.message.IdRange}. Of a command's
+     * consecutive messages with the same hash, only the first is indexed.
+     */
+    public static EncodedMessage inIdRange(DirectBuffer buffer, int index, int length, int tagHash, long[] rangeHash) {
+        EncodedMessage message = new EncodedMessage(buffer, index, length, tagHash, rangeHash);
+        message.isInIdRange = true;
+        return message;
+    }
+
+    /** Returns the hash of the message's id range, or 0 if it is in none. */
+    public long idRangeHash() {
+        return isInIdRange ? keyHashes[0] : 0;
     }
 
     public DirectBuffer buffer() {

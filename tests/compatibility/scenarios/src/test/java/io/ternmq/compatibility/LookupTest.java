@@ -55,6 +55,24 @@ class LookupTest {
     }
 
     @Test
+    void eachMessageOfABatchIsViewedByItsUniqueId() throws Exception {
+        String topic = mq.topic(1);
+        List<Message> batch = RocketMqClients.bodies("m", 8).stream()
+                .map(body -> message(topic, body))
+                .toList();
+
+        String[] ids = mq.producer().send(batch).getMsgId().split(",", -1);
+
+        assertThat(ids).hasSize(8);
+        Waiting.soon().ignoreExceptions().untilAsserted(() -> {
+            for (int i = 0; i < ids.length; i++) {
+                assertThat(Collected.bodiesOf(List.of(mq.admin().viewMessage(topic, ids[i]))))
+                        .containsExactly("m" + i);
+            }
+        });
+    }
+
+    @Test
     void messagesAreFoundByEachOfTheirKeys() throws Exception {
         String topic = mq.topic(2);
         var producer = mq.producer();
