@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * thus share one thread wake-up, while slow items soon occupy all workers.
  *
  * <p>If items take under a microsecond, extra workers cost more in wake-ups and contention than they gain. In that case
- * at most two workers run, provided that a timer was supplied. If items become slow, more workers start within
- * {@link #FAST_PERIOD}.
+ * at most two workers run, and under half a microsecond only one, provided that a timer was supplied. If items become
+ * slow, more workers start within twice {@link #FAST_PERIOD}.
  *
  * <p>To be fair to other users of the executor, a worker periodically yields: it ends its turn and resubmits itself to
  * the executor. A worker also yields immediately after an interrupt, so that the interrupt does not affect the next
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Workers<P> {
 
     /** A worker yields after this many items. */
-    static final int TURN_MAX = 2_048;
+    static final int TURN_MAX = 4_096;
 
     /** A worker yields after this time. */
     static final Duration TURN = Duration.ofMillis(20);
@@ -41,12 +41,14 @@ final class Workers<P> {
      */
     private static final int CLOCK_EVERY = 8;
 
-    /** After a worker has found the items to be fast, the number of workers stays limited for this long. */
+    /** The limit for fast items is lifted if items are queued and no turn was fast for this long. */
     static final Duration FAST_PERIOD = Duration.ofMillis(5);
 
     private static final int FAST_WORKERS_MAX = 2;
     private static final int FAST_ITEMS_MIN = 256;
-    private static final long FAST_ITEM_NS = 1_000;
+
+    /** Items faster than this get one worker, and items faster than twice this get two. */
+    private static final long ITEM_NS_PER_WORKER = 500;
 
     private final Executor executor;
     private final int countMax;
@@ -57,6 +59,9 @@ final class Workers<P> {
     private final @Nullable BiConsumer<Duration, Runnable> timer;
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
     private volatile long fastUntilNs;
+
+    /** The number of workers that start without delay. An idle period does not reset it. */
+    private volatile int eagerCount = Integer.MAX_VALUE;
 
     interface Work<P> {
 
@@ -79,7 +84,6 @@ final class Workers<P> {
             Work<P> work,
             @Nullable BiConsumer<Duration, Runnable> timer) {
         this.timer = timer;
-        this.fastUntilNs = timer == null ? 0 : nanoClock.getAsLong();
         this.executor = executor;
         this.countMax = countMax;
         this.nanoClock = nanoClock;
@@ -120,15 +124,13 @@ final class Workers<P> {
      * If so, schedules another check.
      */
     private boolean postponeWake() {
-        if (timer == null || count.get() < FAST_WORKERS_MAX || nanoClock.getAsLong() - fastUntilNs >= 0) {
+        int running = count.get();
+        if (timer == null || running < eagerCount || running >= countMax) {
             return false;
         }
         if (isWakeScheduled.compareAndSet(false, true)) {
             try {
-                timer.accept(FAST_PERIOD, () -> {
-                    isWakeScheduled.set(false);
-                    wakeOne();
-                });
+                timer.accept(FAST_PERIOD, this::checkPace);
             } catch (ClosedException closed) {
                 isWakeScheduled.set(false);
                 return false;
@@ -137,11 +139,21 @@ final class Workers<P> {
         return true;
     }
 
+    private void checkPace() {
+        isWakeScheduled.set(false);
+        if (!queue.isEmpty() && nanoClock.getAsLong() - fastUntilNs >= 0) {
+            eagerCount = Integer.MAX_VALUE;
+        }
+        wakeOne();
+    }
+
     private void notePace(int done, long startNs) {
         if (timer != null && done >= FAST_ITEMS_MIN) {
             long nowNs = nanoClock.getAsLong();
-            if (nowNs - startNs < done * FAST_ITEM_NS) {
+            long needed = 1 + (nowNs - startNs) / (done * ITEM_NS_PER_WORKER);
+            if (needed <= FAST_WORKERS_MAX) {
                 fastUntilNs = nowNs + FAST_PERIOD.toNanos();
+                eagerCount = (int) needed;
             }
         }
     }

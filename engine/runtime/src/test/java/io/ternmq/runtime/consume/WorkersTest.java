@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkersTest {
 
@@ -29,6 +31,8 @@ class WorkersTest {
     private long nowNs;
     /** What an executor was given and the test runs. */
     private final Queue<Runnable> threads = new ArrayDeque<>();
+
+    private final Queue<Runnable> timers = new ArrayDeque<>();
 
     @Test
     void piecesAreDoneInTheirOrder() {
@@ -75,45 +79,74 @@ class WorkersTest {
         }
     }
 
-    @Test
-    void fastItemsGetTwoWorkersAndTheOthersStartSoonAfterTheyStall() {
-        Queue<Runnable> timers = new ArrayDeque<>();
-        Workers<Integer> workers = new Workers<>(
-                threads::add,
-                4,
-                () -> nowNs,
-                new Workers.Work<>() {
-                    @Override
-                    public void run(Integer piece) {
-                        done.add(piece);
-                    }
-
-                    @Override
-                    public void onRejected(List<Integer> pieces, RejectedExecutionException cause) {
-                        refused.addAll(pieces);
-                    }
-                },
-                (delay, task) -> timers.add(task));
-        workers.add(upTo(300));
-        while (!threads.isEmpty()) {
-            threads.remove().run();
-        }
+    @ParameterizedTest
+    @CsvSource({"0, 1", "499, 1", "500, 2", "999, 2", "1000, 4"})
+    void theFasterTheItemsTheFewerWorkersStart(long itemNs, int workerCount) {
+        Workers<Integer> workers = afterItemsOf(itemNs, 4);
 
         for (int i = 0; i < 4; i++) {
             workers.add(upTo(10));
         }
-        assertThat(threads).hasSize(2);
+
+        assertThat(threads).hasSize(workerCount);
+    }
+
+    @Test
+    void theOtherWorkersStartSoonAfterFastItemsStall() {
+        Workers<Integer> workers = afterItemsOf(0, 4);
+        for (int i = 0; i < 4; i++) {
+            workers.add(upTo(10));
+        }
         assertThat(timers).hasSize(1);
 
         timers.remove().run();
-        assertThat(threads).as("the last fast turn is still recent").hasSize(2);
+        assertThat(threads).as("the last fast turn is still recent").hasSize(1);
 
         nowNs += Workers.FAST_PERIOD.toNanos();
         timers.remove().run();
-        assertThat(threads).hasSize(3);
+        assertThat(threads).hasSize(2);
+        workers.add(upTo(10));
         workers.add(upTo(10));
         assertThat(threads).hasSize(4);
         assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aPauseBetweenFastItemsStartsNoMoreWorkers() {
+        Workers<Integer> workers = afterItemsOf(0, 4);
+        workers.add(upTo(10));
+        threads.remove().run();
+        nowNs += 10 * Workers.FAST_PERIOD.toNanos();
+        timers.remove().run();
+        assertThat(timers).isEmpty();
+
+        workers.add(upTo(10));
+        workers.add(upTo(10));
+        assertThat(threads).hasSize(1);
+
+        timers.remove().run();
+        assertThat(threads).as("the items after the pause have stalled").hasSize(2);
+    }
+
+    @Test
+    void noCheckIsScheduledIfNoMoreWorkersMayStart() {
+        Workers<Integer> workers = afterItemsOf(0, 1);
+
+        workers.add(upTo(10));
+        workers.add(upTo(10));
+
+        assertThat(timers).isEmpty();
+    }
+
+    /** Returns idle workers that have run enough items of that duration to know their pace. */
+    private Workers<Integer> afterItemsOf(long itemNs, int countMax) {
+        Workers<Integer> workers = new Workers<>(
+                threads::add, countMax, () -> nowNs, work(piece -> nowNs += itemNs), (delay, task) -> timers.add(task));
+        workers.add(upTo(300));
+        while (!threads.isEmpty()) {
+            threads.remove().run();
+        }
+        return workers;
     }
 
     @Test
@@ -248,7 +281,11 @@ class WorkersTest {
     }
 
     private Workers<Integer> workers(Executor executor, int countMax, Consumer<Integer> work) {
-        return new Workers<>(executor, countMax, () -> nowNs, new Workers.Work<>() {
+        return new Workers<>(executor, countMax, () -> nowNs, work(work));
+    }
+
+    private Workers.Work<Integer> work(Consumer<Integer> work) {
+        return new Workers.Work<>() {
             @Override
             public void run(Integer piece) {
                 work.accept(piece);
@@ -258,7 +295,7 @@ class WorkersTest {
             public void onRejected(List<Integer> pieces, RejectedExecutionException why) {
                 refused.addAll(pieces);
             }
-        });
+        };
     }
 
     private static List<Integer> upTo(int end) {
