@@ -2,6 +2,7 @@ package io.ternmq.cluster.replica;
 
 import static io.ternmq.cluster.replica.CompactBatch.WORD_BYTES;
 import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ternmq.log.EntryLayout;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -163,13 +164,27 @@ final class BatchCompactor {
         private void block(int begin, int end, int distance) {
             int mask = 0;
             int out = written + Integer.BYTES;
-            for (int at = begin, bit = 1; at < end; at += WORD_BYTES, bit <<= 1) {
-                int word = source.getInt(at);
-                if (word != source.getInt(at - distance)) {
+            int at = begin;
+            int bit = 1;
+            // Two words at a time, because most words are equal.
+            for (; at <= end - Long.BYTES; at += Long.BYTES, bit <<= 2) {
+                long words = source.getLong(at, LITTLE_ENDIAN);
+                long changed = words ^ source.getLong(at - distance, LITTLE_ENDIAN);
+                if ((int) changed != 0) {
                     mask |= bit;
-                    target.putInt(out, word);
+                    target.putInt(out, (int) words, LITTLE_ENDIAN);
                     out += WORD_BYTES;
                 }
+                if (changed >>> Integer.SIZE != 0) {
+                    mask |= bit << 1;
+                    target.putInt(out, (int) (words >>> Integer.SIZE), LITTLE_ENDIAN);
+                    out += WORD_BYTES;
+                }
+            }
+            if (at < end && source.getInt(at) != source.getInt(at - distance)) {
+                mask |= bit;
+                target.putInt(out, source.getInt(at));
+                out += WORD_BYTES;
             }
             target.putInt(written, mask, BIG_ENDIAN);
             written = out;

@@ -27,9 +27,9 @@ public final class PropertyScanner {
     public boolean next() {
         while (next < end) {
             int entryIndex = next;
-            int entryEnd = indexOf(MessageProperties.ENTRY_SEPARATOR, entryIndex, end);
+            int entryEnd = indexOf(buffer, MessageProperties.ENTRY_SEPARATOR, entryIndex, end);
             next = entryEnd + 1;
-            int separatorIndex = indexOf(MessageProperties.NAME_SEPARATOR, entryIndex, entryEnd);
+            int separatorIndex = indexOf(buffer, MessageProperties.NAME_SEPARATOR, entryIndex, entryEnd);
             if (separatorIndex > entryIndex && separatorIndex < entryEnd - 1) {
                 nameIndex = entryIndex;
                 valueIndex = separatorIndex + 1;
@@ -73,7 +73,8 @@ public final class PropertyScanner {
         return Utf8.decode(buffer, valueIndex, valueLength());
     }
 
-    private int indexOf(byte wanted, int from, int to) {
+    /** Returns the index of the first such byte, or {@code to} if there is none. */
+    static int indexOf(DirectBuffer buffer, byte wanted, int from, int to) {
         int i = from;
         for (; i <= to - Long.BYTES; i += Long.BYTES) {
             long found = EightBytes.equalTo(EightBytes.at(buffer, i), wanted);

@@ -3,8 +3,7 @@ package io.ternmq.shard.dedup;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.message.PropertyScanner;
+import io.ternmq.protocol.message.UniqueKeyLocator;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
@@ -70,7 +69,7 @@ public final class RecentSends {
 
     private final int mask;
     private final MessageRecord record = new MessageRecord();
-    private final PropertyScanner scanner = new PropertyScanner();
+    private final UniqueKeyLocator keys = new UniqueKeyLocator();
     private long count;
 
     /** Sends before this number have expired. */
@@ -102,17 +101,13 @@ public final class RecentSends {
     public void add(DirectBuffer buffer, int index, int length, long position) {
         record.wrap(buffer, index, length);
         int properties = record.propertiesIndex();
-        scanner.wrap(buffer, properties, index + length - properties); // the properties are the record's last field
-        while (scanner.next()) {
-            if (scanner.nameIs(PropertyNames.UNIQUE_KEY)) {
-                add(
-                        hash(buffer, index, scanner.valueIndex(), scanner.valueLength()),
-                        position,
-                        OTHER_NODE,
-                        record.bornTimestamp(),
-                        record.storeTimestamp());
-                return;
-            }
+        if (keys.locate(buffer, properties, index + length - properties)) { // the properties are the last field
+            add(
+                    hash(buffer, index, keys.keyIndex(), keys.keyLength()),
+                    position,
+                    OTHER_NODE,
+                    record.bornTimestamp(),
+                    record.storeTimestamp());
         }
     }
 
