@@ -146,7 +146,17 @@ final class ServerEngine implements Engine {
 
     @Override
     public InstantSource clock() {
-        return () -> Instant.ofEpochMilli(clock.time());
+        return new InstantSource() {
+            @Override
+            public Instant instant() {
+                return Instant.ofEpochMilli(clock.time());
+            }
+
+            @Override
+            public long millis() {
+                return clock.time();
+            }
+        };
     }
 
     @Override
@@ -178,8 +188,13 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
+        return writable(topic, nanoClock.nanoTime());
+    }
+
+    @Override
+    public CompletableFuture<List<Partition>> writable(String topic, long nowNanos) {
         try {
-            return routes.writable(topic);
+            return routes.writable(topic, nowNanos);
         } catch (TernMQException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -85,6 +85,14 @@ public interface Engine extends AutoCloseable {
      */
     CompletableFuture<List<Partition>> writable(String topic);
 
+    /**
+     * Like {@link #writable(String)}, for a caller that has just read {@link #nanoTime}. It saves an engine that caches
+     * partitions a second clock read for each send.
+     */
+    default CompletableFuture<List<Partition>> writable(String topic, long nowNanos) {
+        return writable(topic);
+    }
+
     /** Returns the readable partitions of a topic, sorted; empty if the topic does not exist. */
     CompletableFuture<List<Partition>> readable(String topic);
 

@@ -68,7 +68,7 @@ public final class RouteCache {
      * The address of every broker ever seen in a route. Entries are never removed, because a message must be
      * acknowledged on the broker that delivered it, even if the routes have changed since.
      */
-    private final Map<String, HostPort> brokers = new ConcurrentHashMap<>();
+    private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
     public RouteCache(NameServers nameServers, Connections connections, NanoClock clock, long timeoutMs) {
         this.nameServers = nameServers;
@@ -98,9 +98,19 @@ public final class RouteCache {
         }
     }
 
+    /** A broker's address, and its connection once used. A race is harmless: an address has only one connection. */
+    private static final class Broker {
+        final HostPort address;
+        volatile @Nullable ServerConnection connection;
+
+        Broker(HostPort address) {
+            this.address = address;
+        }
+    }
+
     /** Returns the readable partitions; empty if the topic does not exist. */
     public CompletableFuture<List<Partition>> readable(String topic) {
-        Entry entry = cached(topic);
+        Entry entry = cached(topic, clock.nanoTime());
         return entry != null && !entry.route.assumed()
                 ? entry.readable
                 : fetch(topic).thenApply(TopicRoute::readable);
@@ -111,7 +121,12 @@ public final class RouteCache {
      * have after auto-creation.
      */
     public CompletableFuture<List<Partition>> writable(String topic) {
-        Entry entry = cached(topic);
+        return writable(topic, clock.nanoTime());
+    }
+
+    /** Like {@link #writable(String)}, for a caller that has just read this cache's clock. */
+    public CompletableFuture<List<Partition>> writable(String topic, long nowNs) {
+        Entry entry = cached(topic, nowNs);
         if (entry != null && !entry.route.writable().isEmpty()) {
             return entry.writable;
         }
@@ -128,13 +143,13 @@ public final class RouteCache {
 
     /** Returns a topic's route, which has no brokers if the topic does not exist. */
     public CompletableFuture<TopicRoute> route(String topic) {
-        Entry entry = cached(topic);
+        Entry entry = cached(topic, clock.nanoTime());
         return entry != null && !entry.route.assumed() ? completed(entry.route) : fetch(topic);
     }
 
-    private @Nullable Entry cached(String topic) {
+    private @Nullable Entry cached(String topic, long nowNs) {
         Entry entry = byTopic.get(topic);
-        if (entry != null && entry.isStale(clock.nanoTime()) && !entry.refreshing) {
+        if (entry != null && entry.isStale(nowNs) && !entry.refreshing) {
             entry.refreshing = true;
             CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> entry.refreshing = false);
         }
@@ -191,7 +206,7 @@ public final class RouteCache {
         if (byTopic.size() >= ROUTES_MAX) {
             byTopic.clear();
         }
-        brokers.putAll(route.brokers());
+        route.brokers().forEach((broker, address) -> brokers.put(broker, new Broker(address)));
         if (!route.assumed()) {
             route.brokers().keySet().forEach(broker -> topicOfBroker.put(broker, topic));
         }
@@ -217,14 +232,18 @@ public final class RouteCache {
      * @throws UnavailableException if no route has listed the broker
      */
     public ServerConnection connection(String broker) {
-        HostPort address = brokers.get(broker);
-        if (address == null) {
+        Broker known = brokers.get(broker);
+        if (known == null) {
             throw new UnavailableException(
                     "broker: '" + broker + "' is not known (expected: one of " + brokers.keySet() + ")");
         }
-        ServerConnection connection = connections.to(address);
+        ServerConnection connection = known.connection;
+        if (connection == null) {
+            connection = connections.to(known.address);
+            known.connection = connection;
+        }
         if (connection.isBroken() && relocating.add(broker)) {
-            relocate(broker, address, RELOCATIONS_MAX);
+            relocate(broker, known.address, RELOCATIONS_MAX);
         }
         return connection;
     }
@@ -239,7 +258,8 @@ public final class RouteCache {
      */
     private void relocate(String broker, HostPort dead, int triesLeft) {
         String topic = topicOfBroker.get(broker);
-        if (topic == null || triesLeft == 0 || !dead.equals(brokers.get(broker))) {
+        Broker known = brokers.get(broker);
+        if (topic == null || triesLeft == 0 || known == null || !dead.equals(known.address)) {
             relocating.remove(broker);
             return;
         }
@@ -270,7 +290,7 @@ public final class RouteCache {
 
     /** Returns whether the address belongs to a known broker rather than only to a name server. */
     public boolean isBroker(HostPort address) {
-        return brokers.containsValue(address);
+        return brokers.values().stream().anyMatch(broker -> broker.address.equals(address));
     }
 
     private static CompletableFuture<TopicRoute> completed(TopicRoute route) {

@@ -25,12 +25,11 @@ final class BatchBodyWriter implements RequestWriter.Body {
     private static final int CHUNK_BYTES = 4 * 1024;
 
     /**
-     * The batch's content. Each part is a {@link WireMessage}, or a {@link ByteBuffer} with encoded messages up to its
-     * position.
+     * The batch's content. Each part is a {@link WireMessage}, or a {@link Chunk}.
      */
     private final List<Object> parts = new ArrayList<>();
 
-    private @Nullable ByteBuffer chunk;
+    private @Nullable Chunk chunk;
     private int length;
 
     BatchBodyWriter(List<WireMessage> messages) {
@@ -43,16 +42,12 @@ final class BatchBodyWriter implements RequestWriter.Body {
     void add(WireMessage message) {
         int bytes = message.batchedBytes();
         length += bytes;
-        ByteBuffer last = chunk;
-        if (last != null && bytes <= last.remaining()) {
-            write(message, last);
-        } else if (bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT) {
-            chunk = ByteBuffer.allocate(CHUNK_BYTES);
-            parts.add(chunk);
-            write(message, chunk);
-        } else {
-            chunk = null;
-            parts.add(message);
+        if (chunk == null || bytes > CHUNK_BYTES - chunk.length) {
+            chunk = bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT ? new Chunk() : null;
+            parts.add(chunk != null ? chunk : message);
+        }
+        if (chunk != null) {
+            chunk.add(message);
         }
     }
 
@@ -62,12 +57,11 @@ final class BatchBodyWriter implements RequestWriter.Body {
     }
 
     @Override
-    @SuppressWarnings("ByteBufferBackingArray") // each chunk is backed by a whole array, at offset 0
     public void writeTo(ByteBuf out) {
         ByteBuffer bytes = out.ensureWritable(length).nioBuffer(out.writerIndex(), length);
         for (Object part : parts) {
-            if (part instanceof ByteBuffer packed) {
-                bytes.put(packed.array(), 0, packed.position());
+            if (part instanceof Chunk packed) {
+                bytes.put(packed.bytes, 0, packed.length);
             } else {
                 write((WireMessage) part, bytes);
             }
@@ -82,5 +76,28 @@ final class BatchBodyWriter implements RequestWriter.Body {
                 .put(message.body())
                 .putShort((short) message.properties().length)
                 .put(message.properties());
+    }
+
+    /** Encoded messages. Every size in a chunk fits two bytes, so the rest of each header keeps its initial zeros. */
+    private static final class Chunk {
+        final byte[] bytes = new byte[CHUNK_BYTES];
+        int length;
+
+        void add(WireMessage message) {
+            putShort(length + Short.BYTES, message.batchedBytes());
+            append(length + WireMessage.BATCHED_FIXED_BYTES - 2 * Short.BYTES, message.body());
+            append(length, message.properties());
+        }
+
+        private void append(int index, byte[] field) {
+            putShort(index, field.length);
+            System.arraycopy(field, 0, bytes, index + Short.BYTES, field.length);
+            length = index + Short.BYTES + field.length;
+        }
+
+        private void putShort(int index, int value) {
+            bytes[index] = (byte) (value >> Byte.SIZE);
+            bytes[index + 1] = (byte) value;
+        }
     }
 }

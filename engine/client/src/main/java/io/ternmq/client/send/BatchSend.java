@@ -14,6 +14,7 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,10 @@ final class BatchSend extends Request implements RequestBatcher {
     private final ServerConnection connection;
     private final WireMessage first;
     private final BatchBodyWriter body = new BatchBodyWriter(List.of());
-    private final List<String> ids = new ArrayList<>();
     private final List<SendListener<SendReceipt>> listeners = new ArrayList<>();
+    /** An array, because reading from a list would cast each id, and so load it into the CPU cache for nothing. */
+    private String[] ids = new String[8];
+
     private int appendedHeldBytes;
 
     BatchSend(
@@ -53,7 +56,7 @@ final class BatchSend extends Request implements RequestBatcher {
 
     /** Returns false if the message needs a new batch, or if the connection would reject it. */
     boolean tryAppend(ServerConnection to, WireMessage message, SendListener<SendReceipt> listener) {
-        if (ids.size() == COUNT_MAX
+        if (listeners.size() == COUNT_MAX
                 || body.length() + message.batchedBytes() > BYTES_MAX
                 || message.sysFlag() != first.sysFlag()
                 || !connection.equals(to)
@@ -67,7 +70,11 @@ final class BatchSend extends Request implements RequestBatcher {
 
     private void append(WireMessage message, SendListener<SendReceipt> listener) {
         body.add(message);
-        ids.add(message.id());
+        int count = listeners.size();
+        if (count == ids.length) {
+            ids = Arrays.copyOf(ids, 2 * count);
+        }
+        ids[count] = message.id();
         listeners.add(listener);
     }
 
@@ -98,7 +105,7 @@ final class BatchSend extends Request implements RequestBatcher {
 
     @Override
     protected String description() {
-        return (ids.size() == 1 ? "send to " : "send " + ids.size() + " messages to ") + first.partition();
+        return (listeners.size() == 1 ? "send to " : "send " + listeners.size() + " messages to ") + first.partition();
     }
 
     @Override
@@ -118,7 +125,7 @@ final class BatchSend extends Request implements RequestBatcher {
 
     @Override
     protected void write(RequestWriter out) {
-        if (ids.size() == 1) {
+        if (listeners.size() == 1) {
             SendFields.write(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first)
                     .end(first.body());
         } else {
@@ -138,7 +145,7 @@ final class BatchSend extends Request implements RequestBatcher {
         }
         List<StoredOffset> places;
         try {
-            places = StoredOffset.of(response, ids.size());
+            places = StoredOffset.of(response, listeners.size());
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
@@ -152,7 +159,7 @@ final class BatchSend extends Request implements RequestBatcher {
         List<Runnable> tasks = new ArrayList<>(places.size());
         for (int i = 0; i < places.size(); i++) {
             StoredOffset place = places.get(i);
-            SendReceipt receipt = first.receipt(ids.get(i), place.queueId(), place.offset(), recallHandle);
+            SendReceipt receipt = first.receipt(ids[i], place.queueId(), place.offset(), recallHandle);
             Runnable task = listeners.get(i).onStored(receipt);
             if (task != null) {
                 tasks.add(task);
@@ -172,6 +179,6 @@ final class BatchSend extends Request implements RequestBatcher {
     }
 
     private void releaseAppended() {
-        connection.release(ids.size() - 1, appendedHeldBytes);
+        connection.release(listeners.size() - 1, appendedHeldBytes);
     }
 }

@@ -5,6 +5,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.SendListener;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ final class SendAccumulator {
         unflushedCount = 0;
         unflushedBytes = 0;
         // Iterate over a copy: a closed connection fails its batches during flushSoon(), which modifies the map.
-        for (BatchSend batch : open.values().toArray(new BatchSend[0])) {
+        for (BatchSend batch : new ArrayList<>(open.values())) {
             batch.connection().flushSoon();
         }
     }

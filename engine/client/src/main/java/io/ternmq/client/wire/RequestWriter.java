@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,12 +22,23 @@ public final class RequestWriter {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int SPARE_BYTES_MAX = 64 * 1024;
 
+    /** Holds the largest batch of sends. */
+    private static final int REUSABLE_BYTES = 320 * 1024;
+
+    private static final int REUSABLE_COUNT_MAX = 8;
+
     private final ByteBufAllocator allocator;
     private final @Nullable RequestSigner signer;
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     /** The fields to sign; empty without a signer. */
     private final Map<String, String> signed = new TreeMap<>();
+
+    /**
+     * Large buffers, each with one reference of this writer. Netty caches only small buffers per thread, and allocates
+     * the others under a lock that the whole process shares.
+     */
+    private final List<ByteBuf> reusable = new ArrayList<>();
 
     private @Nullable ByteBuf buffer;
     private int opaque;
@@ -136,9 +149,13 @@ public final class RequestWriter {
 
     /** Transfers ownership of the buffered bytes to the caller; null if there are none. */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // a buffer's equals compares the content
     ByteBuf detach() {
         ByteBuf taken = buffer;
         buffer = null;
+        if (taken != null && taken.capacity() > REUSABLE_BYTES && reusable.removeIf(kept -> kept == taken)) {
+            taken.release(); // it has grown too large to keep
+        }
         return taken;
     }
 
@@ -147,6 +164,13 @@ public final class RequestWriter {
         if (rest != null) {
             rest.release();
         }
+        releaseReusable();
+    }
+
+    /** Gives up the buffers kept for reuse. One that is still being written is freed when its write ends. */
+    void releaseReusable() {
+        reusable.forEach(ByteBuf::release);
+        reusable.clear();
     }
 
     private void sign(RequestSigner by, byte[] body) {
@@ -162,10 +186,25 @@ public final class RequestWriter {
     private ByteBuf ensureBuffer(int bodyBytes) {
         ByteBuf out = buffer;
         if (out == null) {
-            out = allocator.directBuffer(BUFFER_BYTES
-                    + (bodyBytes < BUFFER_BYTES / 2 ? 0 : bodyBytes + Math.min(bodyBytes, SPARE_BYTES_MAX)));
+            out = bodyBytes < BUFFER_BYTES / 2 ? allocator.directBuffer(BUFFER_BYTES) : largeBuffer(bodyBytes);
             buffer = out;
         }
         return out;
+    }
+
+    private ByteBuf largeBuffer(int bodyBytes) {
+        if (!oneWay && BUFFER_BYTES + bodyBytes <= REUSABLE_BYTES) {
+            for (ByteBuf kept : reusable) {
+                if (kept.refCnt() == 1) { // the channel has written it
+                    return kept.clear().retain();
+                }
+            }
+            if (reusable.size() < REUSABLE_COUNT_MAX) {
+                ByteBuf added = allocator.directBuffer(REUSABLE_BYTES);
+                reusable.add(added);
+                return added.retain();
+            }
+        }
+        return allocator.directBuffer(BUFFER_BYTES + bodyBytes + Math.min(bodyBytes, SPARE_BYTES_MAX));
     }
 }

@@ -350,6 +350,7 @@ public final class ServerConnection {
         if (!hasInFlight() && ticks != null) {
             ticks.cancel(false);
             ticking = null;
+            writer.releaseReusable();
         }
         flushBatches();
         finishIfIdle();

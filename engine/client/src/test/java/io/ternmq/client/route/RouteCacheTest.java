@@ -153,6 +153,21 @@ class RouteCacheTest {
         assertThat(server.asked()).hasSize(2);
     }
 
+    @Test
+    void aRouteAgesByTheTimeThatTheCallerHasRead() {
+        RouteCache timeless =
+                new RouteCache(new NameServers(connections, List.of(server.address())), connections, () -> 0, 60_000);
+        serve(1);
+        assertThat(timeless.writable("t", 0).join()).hasSize(1);
+        serve(3);
+
+        long staleNs = TimeUnit.MILLISECONDS.toNanos(RouteCache.REFRESH_MS);
+        assertThat(timeless.writable("t", staleNs).join()).hasSize(1);
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> timeless.writable("t", 0).join().size() == 3);
+    }
+
     private void serve(int partitions) {
         String route = """
                 {"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911"},"brokerName":"a","cluster":"c"}],

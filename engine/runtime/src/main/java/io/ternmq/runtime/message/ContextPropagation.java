@@ -25,8 +25,14 @@ public final class ContextPropagation {
     private final ThreadLocal<AtomicReference<@Nullable List<ReceivedMessage>>> handled =
             ThreadLocal.withInitial(AtomicReference::new);
 
+    /** Spares a pure producer the thread-local. Not volatile: a thread needs to see only its own write. */
+    private boolean isUsed;
+
     /** Sets the messages (at least one) that the current thread is handling. */
     public void begin(List<ReceivedMessage> messages) {
+        if (!isUsed) {
+            isUsed = true;
+        }
         handled.get().setPlain(messages);
     }
 
@@ -35,7 +41,7 @@ public final class ContextPropagation {
     }
 
     public Message propagate(Message message) {
-        List<ReceivedMessage> parents = handled.get().getPlain();
+        List<ReceivedMessage> parents = isUsed ? handled.get().getPlain() : null;
         if (parents == null) {
             return message;
         }

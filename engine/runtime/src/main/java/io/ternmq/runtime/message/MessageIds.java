@@ -1,5 +1,7 @@
 package io.ternmq.runtime.message;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MessageIds {
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final byte[] HEX_DIGITS = "0123456789ABCDEF".getBytes(ISO_8859_1);
     private static final int COUNTER_BITS = 16;
     private static final int DIGITS = 12;
 
@@ -47,9 +50,11 @@ public final class MessageIds {
 
         private final long startMs;
         private final long endMs;
-        private final String random =
-                HEX.toHexDigits(ThreadLocalRandom.current().nextLong())
-                        + HEX.toHexDigits((short) ThreadLocalRandom.current().nextInt());
+        private final byte[] template = (HEX.toHexDigits(
+                                ThreadLocalRandom.current().nextLong())
+                        + HEX.toHexDigits((short) ThreadLocalRandom.current().nextInt())
+                        + "0".repeat(DIGITS))
+                .getBytes(ISO_8859_1);
         private final AtomicLong last = new AtomicLong();
 
         Month(Instant now) {
@@ -59,10 +64,15 @@ public final class MessageIds {
             this.endMs = start.plusMonths(1).toInstant().toEpochMilli();
         }
 
+        @SuppressWarnings("deprecation") // this String constructor is correct for ASCII, and needs no decoder
         String next(long nowMs) {
             long earliest = (nowMs - startMs) << COUNTER_BITS;
             long timeAndCounter = last.updateAndGet(before -> Math.max(before + 1, earliest));
-            return random.concat(HEX.toHexDigits(timeAndCounter, DIGITS));
+            byte[] id = template.clone();
+            for (int i = 0; i < DIGITS; i++) {
+                id[id.length - 1 - i] = HEX_DIGITS[(int) (timeAndCounter >>> (4 * i)) & 0xF];
+            }
+            return new String(id, 0, 0, id.length);
         }
     }
 }

@@ -117,6 +117,11 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<List<Partition>> writable(String topic, long nowNanos) {
+        return isPlain(topic) ? engine.writable(topic, nowNanos) : writable(topic);
+    }
+
+    @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
         String stored = escape(topic);
         return shown(engine.readable(stored), topic, stored, Spelling::shown);

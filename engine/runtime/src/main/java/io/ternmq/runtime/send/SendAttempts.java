@@ -76,7 +76,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
     public CompletableFuture<T> start() {
         begin();
         try {
-            CompletableFuture<List<Partition>> writable = sendGate.enter(message.topic(), this);
+            CompletableFuture<List<Partition>> writable = sendGate.enter(message.topic(), this, startNanos);
             if (writable != null) {
                 tryWith(writable);
             }

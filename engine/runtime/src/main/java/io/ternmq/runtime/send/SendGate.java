@@ -65,12 +65,12 @@ public final class SendGate {
      * @throws ClosedException if the instance is closed
      */
     @Nullable
-    CompletableFuture<List<Partition>> enter(String topic, SendAttempts<?> send) {
+    CompletableFuture<List<Partition>> enter(String topic, SendAttempts<?> send, long nowNanos) {
         if (closed) {
             throw new ClosedException("cannot send to '" + topic + "': the queue is closed");
         }
         if (isEmpty) {
-            CompletableFuture<List<Partition>> writable = engine.writable(topic);
+            CompletableFuture<List<Partition>> writable = engine.writable(topic, nowNanos);
             if (writable.isDone()) {
                 return writable;
             }
