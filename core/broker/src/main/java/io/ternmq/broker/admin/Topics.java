@@ -12,6 +12,7 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Permission;
@@ -28,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
@@ -143,9 +145,17 @@ public final class Topics implements TopicAdmin {
     @Override
     public TopicView create(String name, Change change) {
         if (shard.find(name) != null) {
-            throw AdminErrors.illegal("name: " + name + " (expected: one that does not exist yet)");
+            throw alreadyExists(name);
         }
-        return put(name, change);
+        TopicConfig config = config(name, null, change);
+        requireNoSystemTopic(name);
+        // The shard checks again, because another request may have created the topic since.
+        Optional<Topic> created = shard.changeTopic(name, outcome -> StateCommands.createTopic(config, outcome));
+        return view(created.orElseThrow(() -> alreadyExists(name)), backlog.recent());
+    }
+
+    private static RejectedException alreadyExists(String name) {
+        return AdminErrors.illegal("name: " + name + " (expected: one that does not exist yet)");
     }
 
     @Override
@@ -196,10 +206,14 @@ public final class Topics implements TopicAdmin {
     }
 
     private Topic set(TopicConfig config) {
-        if (Names.isSystemTopic(config.name())) {
-            throw AdminErrors.illegal("topic: " + config.name() + " (expected: one that is not a system topic)");
-        }
+        requireNoSystemTopic(config.name());
         return shard.changeTopic(config.name(), outcome -> StateCommands.putTopic(config, outcome));
+    }
+
+    private static void requireNoSystemTopic(String name) {
+        if (Names.isSystemTopic(name)) {
+            throw AdminErrors.illegal("topic: " + name + " (expected: one that is not a system topic)");
+        }
     }
 
     private static TopicConfig config(String name, @Nullable TopicConfig existing, Change change) {

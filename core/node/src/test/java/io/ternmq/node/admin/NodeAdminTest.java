@@ -55,6 +55,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -326,6 +328,33 @@ class NodeAdminTest {
             cursor = page.next();
         }
         return all;
+    }
+
+    @Test
+    void ofTwoConcurrentCreationsOfATopicOneIsRejected() throws IOException {
+        start(1, false);
+        for (int round = 0; round < 50; round++) {
+            String name = "raced" + round;
+            var gate = new Phaser(2);
+            List<CompletableFuture<String>> results = Stream.of(1, 2)
+                    .map(partitions -> CompletableFuture.supplyAsync(
+                                    () -> {
+                                        var change = new TopicAdmin.Change(partitions, null, null, null, null, null);
+                                        gate.arriveAndAwaitAdvance();
+                                        return owner().topics().create(name, change);
+                                    },
+                                    task -> new Thread(task).start())
+                            .handle((topic, failure) ->
+                                    failure == null ? "created " + topic.partitions() : failure.getMessage()))
+                    .toList();
+
+            assertThat(results.stream().map(CompletableFuture::join).toList())
+                    .satisfiesExactlyInAnyOrder(
+                            first -> assertThat(first)
+                                    .isEqualTo("created "
+                                            + owner().topics().get(name).partitions()),
+                            second -> assertThat(second).contains("one that does not exist yet"));
+        }
     }
 
     private ServerAdmin owner() {

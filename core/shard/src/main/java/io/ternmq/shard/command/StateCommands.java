@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,15 @@ public final class StateCommands {
     /** Creates or updates a topic. The result is the current topic. */
     public static Command putTopic(TopicConfig config, Outcome<Topic> outcome) {
         return StateCommand.write(outcome, d -> putTopic(d, config));
+    }
+
+    /** Creates a topic unless it exists. The result is the new topic; empty if one existed. */
+    public static Command createTopic(TopicConfig config, Outcome<Optional<Topic>> outcome) {
+        return StateCommand.write(
+                outcome,
+                d -> d.state().topics().get(config.name()) == null
+                        ? Optional.of(putTopic(d, config))
+                        : Optional.empty());
     }
 
     /** Creates a topic unless it exists. The result is the current topic. */
