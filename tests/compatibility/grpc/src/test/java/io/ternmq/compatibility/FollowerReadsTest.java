@@ -72,6 +72,7 @@ class FollowerReadsTest {
     private static final int LAG = 100;
     private static final int PER_QUEUE = 1_000;
     private static final int BATCH = 32;
+    private static final int PASSES_MAX = 12;
     private static final int TIMEOUT_MS = 15_000;
     private static final List<MessageQueue> QUEUES =
             List.of(new MessageQueue(TOPIC, "broker-a", 0), new MessageQueue(TOPIC, "broker-a-shard-1", 0));
@@ -142,24 +143,45 @@ class FollowerReadsTest {
     @Test
     @Order(1)
     void followersServeAPullConsumerUntilItHasNearlyCaughtUp() throws Exception {
-        long expected = 0;
+        long servedMaxPerPass = BATCH
+                * IntStream.iterate(BATCH, offset -> PER_QUEUE - offset >= LAG, offset -> offset + BATCH)
+                        .count();
+        long servedMax = 0;
         for (MessageQueue queue : QUEUES) {
             DefaultMQPullConsumer consumer = pullConsumer(unique("pull"), signer("root"));
-            pullUntilRedirected(consumer, queue);
-            List<MessageExt> all = pullFrom(consumer, queue, BATCH);
+            Set<String> earlier = servingFollowers();
+            // The leader serves a whole pass if the follower's last offer is late, or predates the messages.
+            int passes = 0;
+            do {
+                assertThat(passes++).as("passes that no follower served").isLessThan(PASSES_MAX);
+                pullUntilRedirected(consumer, queue);
+                List<MessageExt> all = pullFrom(consumer, queue, BATCH);
 
-            assertThat(all).extracting(FollowerReadsTest::number).isEqualTo(numbers(BATCH, 1));
-            assertThat(brokerId(consumer, queue)).isZero();
-            expected += IntStream.iterate(BATCH, offset -> PER_QUEUE - offset >= LAG, offset -> offset + BATCH)
-                            .count()
-                    * BATCH;
+                assertThat(all).extracting(FollowerReadsTest::number).isEqualTo(numbers(BATCH, 1));
+                assertThat(brokerId(consumer, queue)).isZero();
+                servedMax += servedMaxPerPass;
+            } while (!anotherFollowerReports(earlier));
         }
 
-        // Less if a follower misses an offer on a busy machine.
-        Waiting.soon()
-                .until(() ->
-                        served().values().stream().filter(count -> count > 0).count() >= QUEUES.size());
-        assertThat(servedTotal()).isLessThanOrEqualTo(expected);
+        assertThat(servedTotal()).isLessThanOrEqualTo(servedMax);
+    }
+
+    /** A follower reports what it has served with its next offer. */
+    private static boolean anotherFollowerReports(Set<String> earlier) throws Exception {
+        for (int scrape = 0; scrape < 20; scrape++) {
+            if (!earlier.containsAll(servingFollowers())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the labels, shard and follower, of those that have served reads. */
+    private static Set<String> servingFollowers() throws Exception {
+        return served().entrySet().stream()
+                .filter(series -> series.getValue() > 0)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     @Test
