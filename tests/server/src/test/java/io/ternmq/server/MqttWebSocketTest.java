@@ -67,10 +67,12 @@ final class MqttWebSocketTest {
                 .map(CompletableFuture::join)
                 .toList();
         for (ClusteredServer node : nodes) {
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .untilAsserted(() ->
-                            new MqttOverWebSocket(port(node)).connected("first").close());
+            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+                // Closed after a rejection too, or the first test waits until the node's timeout closes it.
+                try (var client = new MqttOverWebSocket(port(node))) {
+                    client.connected("first");
+                }
+            });
         }
     }
 
