@@ -128,6 +128,8 @@
     <jvm.opens>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
     <!-- JaCoCo's agent; filled by the profile coverage. -->
     <jvm.coverage></jvm.coverage>
+    <!-- Huge pages for the JVMs of tests; filled by .ci/run where the kernel has them. -->
+    <jvm.pages></jvm.pages>
     <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
     <jvm.newer></jvm.newer>
     <lint.newer></lint.newer>
@@ -527,7 +529,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>

@@ -22,6 +22,7 @@
     <!-- Many processes on a busy machine: what fails once is tried again, and listed under "Flakes". -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <jvm.coverage></jvm.coverage>
+    <jvm.pages></jvm.pages>
   </properties>
 
   <dependencies>
@@ -263,7 +264,7 @@
             <exclude>**/AheadOfTimeTest.java</exclude>
           </excludes>
           <!-- There is no option that TernMQ would need. -->
-          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @{jvm.coverage}</argLine>
           <systemPropertyVariables>
             <!-- The samples' settings are on the class path, and only for them. -->
             <spring.config.name>none</spring.config.name>
@@ -282,7 +283,7 @@
                 <include>**/AheadOfTimeTest.java</include>
               </includes>
               <excludes combine.self="override"/>
-              <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+              <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
             </configuration>
           </execution>
         </executions>

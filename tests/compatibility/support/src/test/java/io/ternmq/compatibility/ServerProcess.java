@@ -421,10 +421,14 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    private static boolean isNode(List<String> command) {
+        return command.stream().anyMatch(part -> part.startsWith("cluster.nodes="));
+    }
+
     private void awaitReady() {
-        boolean isNode = command.stream().anyMatch(part -> part.startsWith("cluster.nodes="));
+        Duration timeout = isNode(command) ? CLUSTER_START_TIMEOUT : START_TIMEOUT;
         try {
-            Waiting.within(isNode ? CLUSTER_START_TIMEOUT : START_TIMEOUT).until(() -> {
+            Waiting.within(timeout).until(() -> {
                 if (!process.isAlive()) {
                     throw new IllegalStateException("the server ended with " + process.exitValue() + ": "
                             + Files.readString(folder.resolve("log")));
@@ -452,7 +456,9 @@ final class ServerProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
         builder.environment().put("JAVA_HOME", jdk().home().toString());
-        builder.environment().put("TERN_JAVA_OPTS", QUICK_COMPILER);
+        // Not for single servers, whose resident memory is measured.
+        String pages = isNode(command) ? " " + System.getProperty("jvm.pages", "") : "";
+        builder.environment().put("TERN_JAVA_OPTS", QUICK_COMPILER + pages);
         return builder.start();
     }
 

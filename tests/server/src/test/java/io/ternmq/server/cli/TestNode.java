@@ -98,6 +98,7 @@ interface TestNode {
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx256m",
                     "-XX:+UseSerialGC",
+                    "-XX:MetaspaceSize=128m", // no full collections while classes load
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-BytecodeVerificationRemote", // a quarter of a start

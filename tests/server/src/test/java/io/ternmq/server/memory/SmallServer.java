@@ -49,6 +49,7 @@ final class SmallServer implements AutoCloseable {
                 "-Xmx" + heap,
                 "-XX:MaxDirectMemorySize=96m",
                 "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=128m", // no full collections while classes load
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UnlockDiagnosticVMOptions",
