@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  * If fast handlers slow down or stall, the messages that were prefetched for them are released to other members.
  *
- * <p>While large receives drain a backlog, two are in flight, so that the server reads one while the client decodes the
- * other. They are not long polls, so a consumer that stops at the end of a backlog need not wait for them.
+ * <p>While large receives drain a backlog, up to three are in flight, so that the server reads while the client
+ * decodes. They are not long polls, so a consumer that stops at the end of a backlog need not wait for them.
  */
 final class TopicLeasing implements TopicConsumption {
 
@@ -50,6 +50,9 @@ final class TopicLeasing implements TopicConsumption {
      */
     private static final Duration LANE_RENEWAL_MAX = Duration.ofSeconds(15);
 
+    /** The number of large receives that the prefetch budget has room for, in flight or being handled. */
+    private static final int RECEIVES_MAX = 3;
+
     private final Engine engine;
     private final GroupMember member;
     private final ConsumerPlan plan;
@@ -62,7 +65,7 @@ final class TopicLeasing implements TopicConsumption {
     private final Duration leaseTime;
     private final Set<HeldBatch> hold = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(2);
+    private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(RECEIVES_MAX);
 
     /**
      * Another receive may start once at most this many messages are held. Handlers read it without the lock. Never
@@ -95,8 +98,7 @@ final class TopicLeasing implements TopicConsumption {
         this.workers = new Workers<>(
                 executor, plan.concurrency(), engine::nanoTime, new Work(), isBulk ? engine::schedule : null);
         this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : member.receiveMax();
-        // room for two receives in flight and one being handled
-        int adaptiveMax = plan.ordered() ? 0 : Math.max(PrefetchBudget.ADAPTIVE_MAX, 3 * receiveMax);
+        int adaptiveMax = plan.ordered() ? 0 : Math.max(PrefetchBudget.ADAPTIVE_MAX, RECEIVES_MAX * receiveMax);
         this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), adaptiveMax, engine.nanoTime());
         this.outageLog = new OutageLog(
                 LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
@@ -159,9 +161,9 @@ final class TopicLeasing implements TopicConsumption {
         if (receives.isEmpty()) {
             return budget.limit() / 2;
         }
-        // A second concurrent receive may overtake the first, so it is allowed only if handlers run concurrently
-        // anyway.
-        return receives.size() == 1 && drainsBacklog && plan.concurrency() > 1 ? budget.limit() - 2 * receiveMax : -1;
+        // A concurrent receive may overtake an earlier one, so it is allowed only if handlers run concurrently anyway.
+        boolean mayOverlap = receives.size() < RECEIVES_MAX && drainsBacklog && plan.concurrency() > 1;
+        return mayOverlap ? budget.limit() - (receives.size() + 1) * receiveMax : -1;
     }
 
     private synchronized void receiveNow() {

@@ -65,18 +65,18 @@ class TopicLeasingTest {
     }
 
     @Test
-    void whileABacklogIsDrainedTwoReceivesAreInFlightWithinTheBudget() {
+    void whileABacklogIsDrainedThreeReceivesAreInFlightWithinTheBudget() {
         member.receiveMax = 1_000;
         TopicLeasing leasing = begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
 
         long before = member.nextOffset;
         while (member.openCount() > 0) { // the handlers are stuck
-            assertThat(member.openCount()).isLessThanOrEqualTo(2);
+            assertThat(member.openCount()).isLessThanOrEqualTo(3);
             member.giveAll();
         }
 
-        assertThat(member.nextOffset - before).isBetween(2_000L, 3_000L + 32);
+        assertThat(member.nextOffset - before).isBetween(3_000L, 3_000L + 32);
         assertThat(leasing.stop()).isDone();
         assertThat(member.putBack).hasSize((int) (member.nextOffset - before));
     }
@@ -127,7 +127,7 @@ class TopicLeasingTest {
     private long stallDuringABacklog() {
         member.receiveMax = 1_000;
         begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
         long first = member.nextOffset;
         while (member.openCount() > 0) {
             member.giveAll();
@@ -146,9 +146,10 @@ class TopicLeasingTest {
     void onceTheBacklogIsDrainedOneReceiveWaits() {
         member.receiveMax = 1_000;
         begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
 
         member.give(3);
+        member.give(0);
         runAll();
 
         assertThat(member.openCount()).isOne();
@@ -158,10 +159,11 @@ class TopicLeasingTest {
     void onlyTheReceiveAfterABacklogIsALongPoll() {
         member.receiveMax = 1_000;
         begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
         assertThat(member.open.values())
                 .allMatch(request -> request.waitAtMost().isZero());
 
+        member.give(0);
         member.give(0);
         member.give(0);
 
@@ -173,7 +175,7 @@ class TopicLeasingTest {
     void stoppingDuringABacklogReleasesTheMessagesThatAreOnTheirWay() {
         member.receiveMax = 1_000;
         TopicLeasing leasing = begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
 
         CompletableFuture<Void> stopped = leasing.stop();
         member.give(1_000);
@@ -186,10 +188,10 @@ class TopicLeasingTest {
     }
 
     @Test
-    void pausingCancelsBothReceives() {
+    void pausingCancelsAllReceives() {
         member.receiveMax = 1_000;
         TopicLeasing leasing = begin(false, threads::add);
-        drainUntilTwoAreInFlight();
+        drainUntilThreeAreInFlight();
 
         leasing.pause();
 
@@ -208,13 +210,13 @@ class TopicLeasingTest {
         assertThat(member.acked).hasSize(32);
     }
 
-    private void drainUntilTwoAreInFlight() {
-        for (int round = 0; round < 4 && member.openCount() < 2; round++) {
+    private void drainUntilThreeAreInFlight() {
+        for (int round = 0; round < 4 && member.openCount() < 3; round++) {
             nowNs += Duration.ofMillis(10).toNanos();
             member.giveAll();
             runAll();
         }
-        assertThat(member.openCount()).isEqualTo(2);
+        assertThat(member.openCount()).isEqualTo(3);
     }
 
     @Test
@@ -268,6 +270,7 @@ class TopicLeasingTest {
         begin(true, threads::add);
         member.deadline = engine.clock().instant().minusMillis(1);
         member.give(3);
+        member.give(0);
         runAll();
         assertThat(handled).isEmpty();
         assertThat(member.putBack).containsExactly(0L, 1L, 2L);
