@@ -10,8 +10,11 @@ import io.ternmq.UnavailableException;
 import io.ternmq.client.wire.LocalServer.Answer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +84,27 @@ class ClientTlsTest {
     @Test
     void aServerThatIsTrustedAnswers() {
         assertThat(ask(server, Tls.trusting(ofHost.certificate()))).isEqualTo("x");
+    }
+
+    @Test
+    void largeBodiesInReusedBuffersArriveUnchanged() {
+        var random = new Random(1);
+        List<byte[]> bodies = Stream.generate(() -> new byte[random.nextInt(100_000)])
+                .limit(60)
+                .toList();
+        bodies.forEach(random::nextBytes);
+        int before = server.asked().size();
+
+        try (Connections connections =
+                new TurnedConnections().open(100, 1 << 24, Optional.of(Tls.trusting(ofHost.certificate())))) {
+            bodies.stream()
+                    .map(body -> new Call(CODE, "ask", TIMEOUT_MS).body(body).expect(connections.to(server.address())))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        assertThat(server.asked().stream().skip(before).map(LocalServer.Asked::body))
+                .containsExactlyElementsOf(bodies);
     }
 
     @Test
