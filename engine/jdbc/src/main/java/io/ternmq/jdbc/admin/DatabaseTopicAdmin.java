@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
@@ -147,13 +148,21 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     @Override
     public TopicView create(String name, Change change) {
         if (context.catalog().find(name).isPresent()) {
-            throw AdminException.invalid("name: " + name + " (expected: one that does not exist yet)");
+            throw alreadyExists(name);
         }
-        return put(name, change);
+        return put(name, change, true);
+    }
+
+    private static AdminException alreadyExists(String name) {
+        return AdminException.invalid("name: " + name + " (expected: one that does not exist yet)");
     }
 
     @Override
     public TopicView put(String name, Change change) {
+        return put(name, change, false);
+    }
+
+    private TopicView put(String name, Change change, boolean mustBeNew) {
         JdbcNames.checkTopic(name);
         Rejections.requireDefault("compacted", change.compacted(), false);
         Rejections.requireDefault("readable", change.readable(), true);
@@ -172,7 +181,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                 JdbcNames.isOfGroup(name)
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
-        store(name, partitions, attributes);
+        store(name, partitions, attributes, mustBeNew);
         // Report only the partitions that now accept sends, although removed partitions stay readable.
         return views(List.of(context.catalog().topic(name)), topic -> partitions)
                 .get(0);
@@ -226,10 +235,10 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         Rejections.requireDefault("ordered", settings.ordered(), false);
         Map<String, String> changes =
                 replacing(before.map(TopicState::attributes).orElse(Map.of()), settings.attributes());
-        store(settings.name(), settings.writeQueues(), changes);
+        store(settings.name(), settings.writeQueues(), changes, false);
     }
 
-    private void store(String name, int partitions, Map<String, String> changes) {
+    private void store(String name, int partitions, Map<String, String> changes, boolean mustBeNew) {
         boolean changesRetention = changes.keySet().stream().anyMatch(TopicRetention::isAttribute);
         TopicAdmin.Purpose purpose = TopicState.purpose(name);
         if (changes.entrySet().stream()
@@ -239,7 +248,8 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
             throw AdminException.invalid(
                     "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)");
         }
-        JdbcTopic topic = context.await(context.parts().topics().put(name, partitions, changes));
+        JdbcTopics topics = context.parts().topics();
+JdbcTopic topic = mustBeNew ? context.await(topics.create(name, partitions, changes)).orElseThrow(() -> alreadyExists(name)) : context.await(topics.put(name, partitions, changes));
         if (changesRetention && context.parts().dialect().version() >= 3) {
             context.sql().call(connection -> {
                 context.parts().expiry().changed(connection, topic.id());

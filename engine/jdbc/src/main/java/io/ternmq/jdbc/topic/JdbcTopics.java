@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.topic;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.Dialect;
@@ -107,7 +108,9 @@ public final class JdbcTopics {
                 return found;
             }
             int count = JdbcNames.isOfGroup(name) ? 1 : partitions;
-            return put(connection, name, count, Map.of(), isLimited);
+            boolean unused = insertTopic(connection, name, count, isLimited);
+insertStoredPartitions(connection, name);
+            return loadCreated(connection, name);
         });
     }
 
@@ -135,7 +138,25 @@ public final class JdbcTopics {
             return CompletableFuture.failedFuture(e);
         }
         return session.submit(
-                "putting topic '" + name + "'", connection -> put(connection, name, count, attributes, true));
+                "putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
+    }
+
+    /** Creates a topic, or returns empty if it exists. Of several concurrent calls in any processes, one succeeds. */
+    public CompletableFuture<Optional<JdbcTopic>> create(String name, int count, Map<String, String> attributes) {
+        try {
+            check(name, count);
+        } catch (InvalidRequestException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        var isOwn = new AtomicBoolean(); // survives a retry after a lost connection
+        return session.submit("creating topic '" + name + "'", connection -> {
+            if (!isOwn.get()) {
+                var unused = topicAttributes.checked(connection, Map.of(), attributes);
+                isOwn.set(insertTopic(connection, name, count, true));
+            }
+            insertStoredPartitions(connection, name);
+            return isOwn.get() ? Optional.of(put(connection, name, count, attributes)) : Optional.empty();
+        });
     }
 
     public static void check(String name, int count) {
@@ -150,33 +171,52 @@ public final class JdbcTopics {
     }
 
     private JdbcTopic put(
-            Connection connection, String name, int count, Map<String, String> attributes, boolean isLimited)
+            Connection connection, String name, int count, Map<String, String> attributes)
             throws SQLException {
         JdbcTopic existing = load(connection, name);
         Map<String, String> changes =
                 topicAttributes.checked(connection, existing == null ? Map.of() : existing.attributes(), attributes);
         // Insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits.
         if (existing == null || existing.parts().size() < count) {
-            if (isLimited) {
-                int added = existing == null ? count : count - existing.parts().size();
-                CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, added);
-            }
-            insert(connection, name, count);
+            int added = existing == null ? count : count - existing.parts().size();
+            CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, added);
+            boolean unused = insertTopic(connection, name, count, false);
+            insertPartitions(connection, name, count);
         }
         dialect.update(connection, "UPDATE tern_topic SET partitions = ? WHERE name = ?", count, name);
-        JdbcTopic topic = load(connection, name);
-        if (topic != null && !changes.isEmpty()) {
-            topicAttributes.change(connection, topic.id(), changes);
-            topic = load(connection, name);
+        JdbcTopic topic = loadCreated(connection, name);
+        if (changes.isEmpty()) {
+            return topic;
         }
+        topicAttributes.change(connection, topic.id(), changes);
+        return loadCreated(connection, name);
+    }
+
+    private JdbcTopic loadCreated(Connection connection, String name) throws SQLException {
+        JdbcTopic topic = load(connection, name);
         if (topic == null) {
             throw new InvalidRequestException("topic: '" + name + "' was deleted while it was being created");
         }
         return topic;
     }
 
-    private void insert(Connection connection, String name, int count) throws SQLException {
-        dialect.insertIfAbsent(connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
+    /** Returns false if the topic's row exists. A topic becomes visible only once it has partitions. */
+    private boolean insertTopic(Connection connection, String name, int count, boolean isLimited) throws SQLException {
+        if (isLimited) {
+            CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
+        }
+        return dialect.insertIfAbsent(connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
+    }
+
+    /** Uses the partition count in the topic's row, which another process may have inserted first. */
+    private void insertStoredPartitions(Connection connection, String name) throws SQLException {
+        String select = "SELECT partitions FROM tern_topic WHERE name = ?";
+        for (int count : dialect.query(connection, select, row -> row.getInt(1), name)) {
+            insertPartitions(connection, name, count);
+        }
+    }
+
+    private void insertPartitions(Connection connection, String name, int count) throws SQLException {
         // Insert all partitions in one statement. A process that saw only some of them would route keys differently
         // from other processes.
         String part = dialect.isMySql()

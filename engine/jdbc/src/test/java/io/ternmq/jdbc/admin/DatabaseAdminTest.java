@@ -1,5 +1,11 @@
 package io.ternmq.jdbc.admin;
 
+import java.util.concurrent.Phaser;
+import java.util.concurrent.CompletableFuture;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.sql.SQLException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -73,6 +79,59 @@ class DatabaseAdminTest {
         if (mq != null) {
             mq.close();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB", "MYSQL"})
+    void ofTwoProcessesThatCreateATopicOneIsRejected(DatabaseKind kind) {
+        open(kind, "race_", 1);
+        try (TernMQ other = TernMQ.at(server.url()).set("prefix", "race_").open()) {
+            for (int round = 0; round < 20; round++) {
+                String name = "raced" + round;
+                var gate = new Phaser(2);
+                var first = create(admin, name, 2, gate);
+                var second = create(EngineMQ.engineOf(other).serverAdmin(), name, 3, gate);
+
+                List<String> results = List.of(first.join(), second.join());
+
+                var stored = admin.topics().settings(name);
+                assertThat(results)
+                        .containsExactlyInAnyOrder(
+                                "created " + stored.writeQueues(),
+                                "name: " + name + " (expected: one that does not exist yet)");
+                assertThat(stored.readQueues()).isEqualTo(stored.writeQueues());
+            }
+        }
+    }
+
+    private static CompletableFuture<String> create(ServerAdmin on, String name, int partitions, Phaser gate) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    gate.arriveAndAwaitAdvance();
+                    try {
+                        var change = new TopicAdmin.Change(partitions, null, null, null, null, null);
+                        return "created " + on.topics().create(name, change).partitions();
+                    } catch (AdminException rejected) {
+                        return rejected.getMessage();
+                    }
+                },
+                task -> new Thread(task).start());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB", "MYSQL"})
+    void aSendKeepsThePartitionCountOfATopicThatAnotherProcessIsCreating(DatabaseKind kind) throws SQLException {
+        open(kind, "half_", 1);
+        try (Connection connection = DriverManager.getConnection(server.url());
+                Statement statement = connection.createStatement()) {
+            statement.execute("INSERT INTO half_topic (name, partitions) VALUES ('payments', 3)");
+        }
+
+        mq.send(Message.to("payments").body("first"));
+
+        assertThat(admin.topics().settings("payments"))
+                .extracting("readQueues", "writeQueues")
+                .containsExactly(3, 3);
     }
 
     private record Row(int partition, long offset, long storedMs, String id, String tag) {}
