@@ -1,5 +1,6 @@
 package io.ternmq.bench.throughput;
 
+import io.ternmq.bench.measure.MachineDisks;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.measure.ProcessGroup;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages without waiting, and reads them. A first round warms up client and server. Prints one JSON line with
- * each step's throughput, and the CPU microseconds that servers and client used per message.
+ * each step's throughput and its cost per message: CPU microseconds of servers and client, and bytes written to disk.
  * <pre>
  *   --client tern|kafka   --address ADDRESS   --pids PID,…   --messages 4000000   --warmup COUNT   --size 100
  *   --steps lease,offset  (after the sends)   --inflight 8192
@@ -102,11 +103,13 @@ public final class ThroughputLoad {
             throws InterruptedException, ExecutionException {
         double serverSeconds = servers.cpuSeconds();
         double clientSeconds = self.cpuSeconds();
+        long diskBytes = MachineDisks.writtenBytes();
         long startNs = System.nanoTime();
         step.run();
         line.put(name + "_s", Math.round(count * 1e9 / (double) (System.nanoTime() - startNs)))
                 .put(name + "_server_us", (servers.cpuSeconds() - serverSeconds) * 1e6 / count)
-                .put(name + "_client_us", (self.cpuSeconds() - clientSeconds) * 1e6 / count);
+                .put(name + "_client_us", (self.cpuSeconds() - clientSeconds) * 1e6 / count)
+.put(name + "_disk_bytes", (MachineDisks.writtenBytes() - diskBytes) / count);
     }
 
     /** @param latenciesUs null to send at full speed; otherwise latency counts from each send's scheduled time */
