@@ -22,6 +22,13 @@ final class EntryView {
     private int recordIndex;
     private int nextRecordIndex;
 
+    // Cached, because followers and recovery need them several times for each record.
+    private int rowsEnd;
+    private long bufferPosition;
+    private int kind;
+    private int destinationCount;
+    private int keyCount;
+
     @SuppressWarnings("ReferenceEquality") // compares identity, not content
     void wrap(ByteBuffer newBytes, int index) {
         if (bytes != newBytes) {
@@ -146,7 +153,7 @@ final class EntryView {
         int end = at + totalBytes();
         int index = at + tableOffset();
         long recordBytes = 0;
-        for (int i = 0; i < recordCount(); i++) {
+        for (int left = recordCount(); left > 0; left--) {
             if (index + EntryLayout.ROW_BYTES > end) {
                 return false;
             }
@@ -173,19 +180,24 @@ final class EntryView {
     // ---- rows
 
     void beginRows() {
+        rowsEnd = at + totalBytes();
+        bufferPosition = position() - at;
         nextRow = at + tableOffset();
         nextRecordIndex = at + EntryLayout.HEADER_BYTES;
     }
 
     /** Advances to the next row; returns false after the last one. */
     boolean nextRow() {
-        if (nextRow >= at + totalBytes()) {
+        if (nextRow >= rowsEnd) {
             return false;
         }
         row = nextRow;
         recordIndex = nextRecordIndex;
-        nextRow += rowBytes(row);
-        nextRecordIndex += recordBytes();
+        kind = byteAt(row + EntryLayout.ROW_KIND);
+        destinationCount = byteAt(row + EntryLayout.ROW_DESTINATIONS);
+        keyCount = byteAt(row + EntryLayout.ROW_KEYS);
+        nextRow = destinationAt(destinationCount) + keyCount * EntryLayout.KEY_BYTES;
+        nextRecordIndex += buffer.getInt(row + EntryLayout.ROW_LENGTH, BIG_ENDIAN);
         return true;
     }
 
@@ -195,7 +207,7 @@ final class EntryView {
     }
 
     int recordBytes() {
-        return buffer.getInt(row + EntryLayout.ROW_LENGTH, BIG_ENDIAN);
+        return nextRecordIndex - recordIndex;
     }
 
     int recordChecksum() {
@@ -203,19 +215,19 @@ final class EntryView {
     }
 
     long recordPosition() {
-        return position() + recordIndex - at;
+        return bufferPosition + recordIndex;
     }
 
     int kind() {
-        return byteAt(row + EntryLayout.ROW_KIND);
+        return kind;
     }
 
     int destinationCount() {
-        return byteAt(row + EntryLayout.ROW_DESTINATIONS);
+        return destinationCount;
     }
 
     int keyCount() {
-        return byteAt(row + EntryLayout.ROW_KEYS);
+        return keyCount;
     }
 
     int queueNo(int destination) {

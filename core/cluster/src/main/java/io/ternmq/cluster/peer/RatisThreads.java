@@ -1,5 +1,6 @@
 package io.ternmq.cluster.peer;
 
+import org.apache.ratis.util.AwaitForSignal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class RatisThreads {
      * Replaces the member's executors. Call while the member initializes its state machine, before it accepts entries.
      */
     public static void beforeStart(RaftServer.Division member) {
-        write(member, "serverExecutor", SHARED);
+        write(member, "serverExecutor", new BorrowedExecutor(new AppendExecutor()));
         // Ratis blocks the caller until this executor has run the task, so a separate thread has no benefit.
         write(member, "clientExecutor", new BorrowedExecutor(Runnable::run));
 
@@ -83,6 +84,15 @@ public final class RatisThreads {
         ownThread.close();
         pooled.signal();
         RatisChecksum.install(member);
+        keepCommitSignals(member);
+    }
+
+    /** A lost signal would delay a committed batch, and all requests behind it, by 100 ms. */
+    private static void keepCommitSignals(RaftServer.Division member) {
+        Object updater = read(read(member, "state", Object.class), "stateMachineUpdater", Supplier.class).get();
+        AwaitForSignal original = read(updater, "awaitForSignal", AwaitForSignal.class);
+        write(updater, "awaitForSignal", new KeptSignal("updater"));
+        original.signal();
     }
 
     /** Releases cached Raft entries that are applied and sent. Does not block. */

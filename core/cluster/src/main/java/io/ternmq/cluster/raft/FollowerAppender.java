@@ -1,9 +1,8 @@
 package io.ternmq.cluster.raft;
 
+import io.ternmq.cluster.peer.KeptSignal;
 import io.ternmq.cluster.replica.CompactBatch;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -23,7 +22,7 @@ final class FollowerAppender extends GrpcLogAppender {
 
     private static final ThreadLocal<FollowerAppender> CURRENT = new ThreadLocal<>();
 
-    private final AwaitForSignal work = new KeptSignal();
+    private final AwaitForSignal work = new KeptSignal("appender");
     private @Nullable AppendCall call;
 
     FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -96,34 +95,5 @@ final class FollowerAppender extends GrpcLogAppender {
             }
         }
         return request;
-    }
-
-    /**
-     * Remembers a signal that arrives just before the wait begins. Ratis' own class drops such a signal, so a new entry
-     * would not be sent until the next heartbeat.
-     */
-    private static final class KeptSignal extends AwaitForSignal {
-        private final Semaphore signals = new Semaphore(0);
-
-        KeptSignal() {
-            super("appender");
-        }
-
-        @Override
-        public void await() throws InterruptedException {
-            signals.acquire();
-        }
-
-        @Override
-        public boolean await(long time, TimeUnit unit) throws InterruptedException {
-            return signals.tryAcquire(time, unit);
-        }
-
-        @Override
-        public void signal() {
-            if (signals.availablePermits() == 0) {
-                signals.release();
-            }
-        }
     }
 }

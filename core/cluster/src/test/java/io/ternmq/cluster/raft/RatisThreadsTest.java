@@ -1,5 +1,7 @@
 package io.ternmq.cluster.raft;
 
+import io.ternmq.cluster.peer.KeptSignal;
+import java.util.concurrent.TimeUnit;
 import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -89,6 +91,23 @@ class RatisThreadsTest {
                     long now = appenderCpuNanos();
                     return now - before.getAndSet(now) < Duration.ofMillis(50).toNanos();
                 });
+    }
+
+    @Test
+    void theThreadThatAppliesEntriesWaitsOnASignalThatIsNeverLost() throws Exception {
+        start(2, 1_000);
+        var signal = new KeptSignal("early");
+        signal.signal();
+
+        assertThat(signal.await(0, TimeUnit.SECONDS)).isTrue();
+        assertThat(signal.await(0, TimeUnit.SECONDS)).isFalse();
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().entrySet())
+                        .filteredOn(thread -> thread.getKey().getName().matches("shared.*-StateMachineUpdater"))
+                        .isNotEmpty()
+                        .allSatisfy(thread -> assertThat(thread.getValue())
+                                .extracting(StackTraceElement::getClassName)
+                                .contains(KeptSignal.class.getName())));
     }
 
     private static long appenderCpuNanos() {

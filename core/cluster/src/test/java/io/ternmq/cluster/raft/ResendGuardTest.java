@@ -1,5 +1,9 @@
 package io.ternmq.cluster.raft;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -65,6 +69,45 @@ class ResendGuardTest {
                 channel.shutdownNow();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, -1"})
+    void aLargeRequestCommitsEarlierEntriesDuringItsFsyncOnlyIfTheyAreTheLeaders(
+            long previousTerm, long committed, @TempDir Path directory) throws IOException {
+        try (var group = new RaftTestGroup(directory, 2, ELECTION_TIMEOUT_MS)) {
+            RatisNode follower = group.add(AppendTransportTest::current);
+            group.serve(0);
+            var guard = new ResendGuard(follower.division().getRaftServer());
+            guard.append(request(group, 2)).join();
+            CompletableFuture<Void> disks = group.hangDisks();
+            try {
+                var response = guard.append(largeThirdEntry(group, previousTerm));
+
+                assertThat(follower.division().getRaftLog().getLastCommittedIndex())
+                        .isEqualTo(committed);
+                disks.complete(null);
+                assertThat(response.join().getResult())
+                        .isEqualTo(committed < 0 ? AppendResult.INCONSISTENCY : AppendResult.SUCCESS);
+            } finally {
+                disks.complete(null);
+            }
+        }
+    }
+
+    /** From the leader of term 2, which has already committed the entry with another follower. */
+    private static AppendEntriesRequestProto largeThirdEntry(RaftTestGroup group, long previousTerm) {
+        var request = request(group, 3).toBuilder()
+                .removeEntries(0)
+                .removeEntries(0)
+                .setLeaderTerm(2)
+                .setLeaderCommit(2)
+                .setPreviousLog(TermIndex.valueOf(previousTerm, 1).toProto());
+        request.getEntriesBuilder(0)
+                .setTerm(2)
+                .getStateMachineLogEntryBuilder()
+                .setLogData(ByteString.copyFrom(new byte[ResendGuard.EARLY_COMMIT_BYTES_MIN]));
+        return request.build();
     }
 
     private ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> start(

@@ -206,7 +206,8 @@ public final class MessageRecord {
     }
 
     private int topicLengthIndex() {
-        return bodyIndex() + bodyLength();
+        int bodyLengthAt = MessageRecordLayout.bodyLength(sysFlag());
+        return index + bodyLengthAt + Integer.BYTES + intAt(bodyLengthAt);
     }
 
     private int propertiesLengthIndex() {

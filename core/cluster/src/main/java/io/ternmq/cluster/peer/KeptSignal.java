@@ -1,0 +1,34 @@
+package io.ternmq.cluster.peer;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.AwaitForSignal;
+
+/**
+ * Wakes one Ratis thread, even if the signal arrives just before that thread begins to wait. Ratis' own class drops
+ * such a signal, which delays an entry until the wait times out. Thread-safe.
+ */
+public final class KeptSignal extends AwaitForSignal {
+    private final Semaphore signals = new Semaphore(0);
+
+    public KeptSignal(String name) {
+        super(name);
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+        signals.acquire();
+    }
+
+    @Override
+    public boolean await(long time, TimeUnit unit) throws InterruptedException {
+        return signals.tryAcquire(time, unit);
+    }
+
+    @Override
+    public void signal() {
+        if (signals.availablePermits() == 0) {
+            signals.release();
+        }
+    }
+}
