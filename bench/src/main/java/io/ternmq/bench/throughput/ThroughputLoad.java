@@ -1,7 +1,7 @@
 package io.ternmq.bench.throughput;
 
-import io.ternmq.bench.measure.MachineDisks;
 import io.ternmq.bench.measure.JsonLine;
+import io.ternmq.bench.measure.MachineDisks;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.measure.ProcessGroup;
 import java.io.PrintStream;
@@ -109,7 +109,7 @@ public final class ThroughputLoad {
         line.put(name + "_s", Math.round(count * 1e9 / (double) (System.nanoTime() - startNs)))
                 .put(name + "_server_us", (servers.cpuSeconds() - serverSeconds) * 1e6 / count)
                 .put(name + "_client_us", (self.cpuSeconds() - clientSeconds) * 1e6 / count)
-.put(name + "_disk_bytes", (MachineDisks.writtenBytes() - diskBytes) / count);
+                .put(name + "_disk_bytes", (MachineDisks.writtenBytes() - diskBytes) / count);
     }
 
     /** @param latenciesUs null to send at full speed; otherwise latency counts from each send's scheduled time */

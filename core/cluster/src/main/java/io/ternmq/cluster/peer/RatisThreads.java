@@ -1,6 +1,5 @@
 package io.ternmq.cluster.peer;
 
-import org.apache.ratis.util.AwaitForSignal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeoutTimer;
@@ -89,7 +89,8 @@ public final class RatisThreads {
 
     /** A lost signal would delay a committed batch, and all requests behind it, by 100 ms. */
     private static void keepCommitSignals(RaftServer.Division member) {
-        Object updater = read(read(member, "state", Object.class), "stateMachineUpdater", Supplier.class).get();
+        Object updater = read(read(member, "state", Object.class), "stateMachineUpdater", Supplier.class)
+                .get();
         AwaitForSignal original = read(updater, "awaitForSignal", AwaitForSignal.class);
         write(updater, "awaitForSignal", new KeptSignal("updater"));
         original.signal();

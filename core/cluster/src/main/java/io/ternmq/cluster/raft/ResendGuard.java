@@ -41,12 +41,14 @@ final class ResendGuard {
 
     /** Passes a request of an append connection to Ratis. May block. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        return run(request, () -> AppendExecutor.inline(() -> {
-            if (request.getSerializedSize() >= EARLY_COMMIT_BYTES_MIN) {
-                commitEarlierEntries(request);
-            }
-            return server.appendEntriesAsync(request);
-        }));
+        return run(
+                request,
+                () -> AppendExecutor.inline(() -> {
+                    if (request.getSerializedSize() >= EARLY_COMMIT_BYTES_MIN) {
+                        commitEarlierEntries(request);
+                    }
+                    return server.appendEntriesAsync(request);
+                }));
     }
 
     /**
@@ -57,7 +59,8 @@ final class ResendGuard {
         UnwrittenRequests unwritten = known;
         // An unwritten request may still have to replace entries of an earlier leader.
         if (request.hasPreviousLog() && unwritten != null && !unwritten.anyFrom(0)) {
-            var unused = server.appendEntriesAsync(request.toBuilder().clearEntries().build());
+            var unused =
+                    server.appendEntriesAsync(request.toBuilder().clearEntries().build());
         }
     }
 

@@ -1,11 +1,10 @@
 package io.ternmq.cluster.raft;
 
-import io.ternmq.cluster.peer.KeptSignal;
-import java.util.concurrent.TimeUnit;
 import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.cluster.peer.KeptSignal;
 import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
@@ -10,6 +9,7 @@ import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Instant;
@@ -249,7 +249,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                     "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)");
         }
         JdbcTopics topics = context.parts().topics();
-JdbcTopic topic = mustBeNew ? context.await(topics.create(name, partitions, changes)).orElseThrow(() -> alreadyExists(name)) : context.await(topics.put(name, partitions, changes));
+        JdbcTopic topic = mustBeNew
+                ? context.await(topics.create(name, partitions, changes)).orElseThrow(() -> alreadyExists(name))
+                : context.await(topics.put(name, partitions, changes));
         if (changesRetention && context.parts().dialect().version() >= 3) {
             context.sql().call(connection -> {
                 context.parts().expiry().changed(connection, topic.id());

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.topic;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.Dialect;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +109,7 @@ public final class JdbcTopics {
             }
             int count = JdbcNames.isOfGroup(name) ? 1 : partitions;
             boolean unused = insertTopic(connection, name, count, isLimited);
-insertStoredPartitions(connection, name);
+            insertStoredPartitions(connection, name);
             return loadCreated(connection, name);
         });
     }
@@ -137,8 +137,7 @@ insertStoredPartitions(connection, name);
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.submit(
-                "putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
+        return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
     }
 
     /** Creates a topic, or returns empty if it exists. Of several concurrent calls in any processes, one succeeds. */
@@ -170,8 +169,7 @@ insertStoredPartitions(connection, name);
         return partitions;
     }
 
-    private JdbcTopic put(
-            Connection connection, String name, int count, Map<String, String> attributes)
+    private JdbcTopic put(Connection connection, String name, int count, Map<String, String> attributes)
             throws SQLException {
         JdbcTopic existing = load(connection, name);
         Map<String, String> changes =
@@ -205,7 +203,8 @@ insertStoredPartitions(connection, name);
         if (isLimited) {
             CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
         }
-        return dialect.insertIfAbsent(connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
+        return dialect.insertIfAbsent(
+                connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
     }
 
     /** Uses the partition count in the topic's row, which another process may have inserted first. */
