@@ -41,28 +41,38 @@ final class BatchSend extends Request implements RequestBatcher {
     /** An array, because reading from a list would cast each id, and so load it into the CPU cache for nothing. */
     private String[] ids = new String[8];
 
+    private final boolean firstHasKey;
+    private boolean hasKeyless;
     private int appendedHeldBytes;
 
     BatchSend(
             SendAccumulator accumulator,
             ServerConnection connection,
             WireMessage first,
+            boolean hasKey,
             SendListener<SendReceipt> listener) {
         this.accumulator = accumulator;
         this.connection = connection;
         this.first = first;
+        this.firstHasKey = hasKey;
+        this.hasKeyless = !hasKey;
         append(first, listener);
     }
 
     /** Returns false if the message needs a new batch, or if the connection would reject it. */
-    boolean tryAppend(ServerConnection to, WireMessage message, SendListener<SendReceipt> listener) {
+    boolean tryAppend(ServerConnection to, WireMessage message, boolean hasKey, SendListener<SendReceipt> listener) {
         if (listeners.size() == COUNT_MAX
                 || body.length() + message.batchedBytes() > BYTES_MAX
                 || message.sysFlag() != first.sysFlag()
+                || (hasKey != firstHasKey
+                        && !accumulator
+                                .keylessTopics()
+                                .contains(first.partition().topic()))
                 || !connection.equals(to)
                 || !connection.reserve(message.heldBytes())) {
             return false;
         }
+        hasKeyless |= !hasKey;
         appendedHeldBytes += message.heldBytes();
         append(message, listener);
         return true;
@@ -138,6 +148,9 @@ final class BatchSend extends Request implements RequestBatcher {
     protected void onResponse(@Nullable RemotingFrame response) {
         if (response == null) {
             return;
+        }
+        if (hasKeyless) {
+            accumulator.keylessTopics().onResponse(first.partition().topic(), response.code() == ResponseCode.SUCCESS);
         }
         if (response.code() != ResponseCode.SUCCESS) {
             fail(PendingSend.toException(description(), response, accumulator.context(), first));

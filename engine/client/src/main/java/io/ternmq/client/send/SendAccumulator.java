@@ -28,6 +28,7 @@ final class SendAccumulator {
     private final EpochClock clock;
     private final Consumer<List<Runnable>> callbacks;
     private final Map<Partition, BatchSend> open = new HashMap<>();
+    private final KeylessTopics keylessTopics = new KeylessTopics();
     private int unflushedCount;
     private int unflushedBytes;
 
@@ -42,10 +43,11 @@ final class SendAccumulator {
      * Adds a message to its partition's open batch. All messages of a batch share one creation time, because the
      * request has only one field for it.
      */
-    synchronized void add(ServerConnection connection, WireMessage message, SendListener<SendReceipt> listener) {
+    synchronized void add(
+            ServerConnection connection, WireMessage message, boolean hasKey, SendListener<SendReceipt> listener) {
         BatchSend batch = open.get(message.partition());
-        if (batch == null || !batch.tryAppend(connection, message, listener)) {
-            begin(connection, message, listener);
+        if (batch == null || !batch.tryAppend(connection, message, hasKey, listener)) {
+            begin(connection, message, hasKey, listener);
         }
         unflushedBytes += message.bytes();
         if (++unflushedCount >= FLUSH_COUNT || unflushedBytes >= FLUSH_BYTES) {
@@ -54,8 +56,9 @@ final class SendAccumulator {
     }
 
     /** Submits under the lock, so that a partition's batches reach the connection in order. */
-    private void begin(ServerConnection connection, WireMessage message, SendListener<SendReceipt> listener) {
-        var batch = new BatchSend(this, connection, message.bornAt(clock.time()), listener);
+    private void begin(
+            ServerConnection connection, WireMessage message, boolean hasKey, SendListener<SendReceipt> listener) {
+        var batch = new BatchSend(this, connection, message.bornAt(clock.time()), hasKey, listener);
         open.put(message.partition(), batch);
         connection.submit(batch);
     }
@@ -82,6 +85,10 @@ final class SendAccumulator {
     /** Closes a batch to further messages, and makes its content visible to the calling thread. */
     synchronized void seal(Partition partition, BatchSend batch) {
         open.remove(partition, batch);
+    }
+
+    KeylessTopics keylessTopics() {
+        return keylessTopics;
     }
 
     SendContext context() {

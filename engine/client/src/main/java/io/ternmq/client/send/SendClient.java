@@ -58,10 +58,17 @@ public final class SendClient {
     public void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
         if (mayShareRequest(message) && topicCreationGate.isOpen(partition.topic())) {
             accumulator.add(
-                    connection(partition), encode(partition, message, PropertiesText.encode(message), 0), listener);
+                    connection(partition),
+                    encode(partition, message, PropertiesText.encode(message), 0),
+                    hasKey(message),
+                    listener);
         } else {
             var unused = send(partition, message).whenComplete(listener::onComplete);
         }
+    }
+
+    private static boolean hasKey(OutgoingMessage message) {
+        return !message.message().keys().isEmpty();
     }
 
     private static boolean mayShareRequest(OutgoingMessage message) {
@@ -76,7 +83,7 @@ public final class SendClient {
             ServerConnection connection = connection(partition);
             var result = new CompletableFuture<SendReceipt>();
             Runnable send = reserved.isEmpty() && mayShareRequest(message)
-                    ? () -> accumulator.add(connection, encoded, completing(result))
+                    ? () -> accumulator.add(connection, encoded, hasKey(message), completing(result))
                     : () -> accumulator.submitAlone(connection, partition, new SingleSend(context, encoded, result));
             topicCreationGate.submit(partition.topic(), send, result);
             return result;
