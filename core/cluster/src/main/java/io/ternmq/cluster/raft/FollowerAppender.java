@@ -20,10 +20,13 @@ final class FollowerAppender extends GrpcLogAppender {
      */
     static final int EXPANDED_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
 
+    private static final long NOTHING_TO_SEND_PAUSE_MS = 10;
+
     private static final ThreadLocal<FollowerAppender> CURRENT = new ThreadLocal<>();
 
     private final AwaitForSignal work = new KeptSignal("appender");
     private @Nullable AppendCall call;
+    private boolean hadNothingToSend;
 
     FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
@@ -66,6 +69,13 @@ final class FollowerAppender extends GrpcLogAppender {
         }
     }
 
+    /** While it has no stream to the follower, Ratis would busy-loop until the next entry or heartbeat opens one. */
+    @Override
+    public long getWaitTimeMs() {
+        long waitMs = super.getWaitTimeMs();
+        return hadNothingToSend && waitMs <= 0 ? Math.min(NOTHING_TO_SEND_PAUSE_MS, getHeartbeatWaitTimeMs()) : waitMs;
+    }
+
     @Override
     public AwaitForSignal getEventAwaitForSignal() {
         return work;
@@ -75,6 +85,7 @@ final class FollowerAppender extends GrpcLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        hadNothingToSend = request == null;
         return request == null || request.getEntriesCount() <= 1 ? request : limited(request);
     }
 

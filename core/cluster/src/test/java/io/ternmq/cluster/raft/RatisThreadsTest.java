@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +92,27 @@ class RatisThreadsTest {
                     long now = appenderCpuNanos();
                     return now - before.getAndSet(now) < Duration.ofMillis(50).toNanos();
                 });
+    }
+
+    /** Ratis wants to reopen the stream at once, but has nothing to send until the next heartbeat. */
+    @Test
+    void anIdleLeaderDoesNotSpinAfterAFollowerHasEndedItsStream() throws Exception {
+        start(2, 4_000);
+        group.replicate(entry(0));
+        group.awaitApplied(0, entry(0));
+        group.awaitApplied(1, entry(0));
+        var leader = group.node(group.node(0).division().getInfo().isLeader() ? 0 : 1)
+                .division();
+        Object role = RatisThreads.read(leader, "role", Object.class);
+        Object state =
+                RatisThreads.read(role, "leaderState", AtomicReference.class).get();
+        var running = (FollowerAppender)
+                RatisThreads.read(state, "senders", Iterable.class).iterator().next();
+        var withoutStream = new FollowerAppender(leader, running.getLeaderState(), running.getFollower());
+
+        await().atMost(Duration.ofSeconds(20))
+                .until(() ->
+                        withoutStream.newAppendEntriesRequest(0, false) == null && withoutStream.getWaitTimeMs() > 0);
     }
 
     @Test
