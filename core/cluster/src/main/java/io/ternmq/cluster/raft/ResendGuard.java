@@ -41,27 +41,29 @@ final class ResendGuard {
 
     /** Passes a request of an append connection to Ratis. May block. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        return run(
-                request,
-                () -> AppendExecutor.inline(() -> {
-                    if (request.getSerializedSize() >= EARLY_COMMIT_BYTES_MIN) {
-                        commitEarlierEntries(request);
-                    }
-                    return server.appendEntriesAsync(request);
-                }));
+        return run(request, () -> AppendExecutor.inline(() -> commitAndAppend(request)));
     }
 
     /**
      * Lets the follower apply the committed entries while it fsyncs the request's. Ratis would advance the commit index
      * only after that fsync. A request without its entries is a valid heartbeat, which Ratis checks like any other.
      */
-    private void commitEarlierEntries(AppendEntriesRequestProto request) throws IOException {
-        UnwrittenRequests unwritten = known;
-        // An unwritten request may still have to replace entries of an earlier leader.
-        if (request.hasPreviousLog() && unwritten != null && !unwritten.anyFrom(0)) {
-            var unused =
+    private CompletableFuture<AppendEntriesReplyProto> commitAndAppend(AppendEntriesRequestProto request)
+            throws IOException {
+        if (request.getSerializedSize() >= EARLY_COMMIT_BYTES_MIN && request.hasPreviousLog() && isAllWritten()) {
+            var heartbeat =
                     server.appendEntriesAsync(request.toBuilder().clearEntries().build());
+            if (heartbeat.isCompletedExceptionally()) {
+                return heartbeat; // the leader's term may not be on disk
+            }
         }
+        return server.appendEntriesAsync(request);
+    }
+
+    /** An unwritten request may still have to replace entries of an earlier leader. */
+    private boolean isAllWritten() {
+        UnwrittenRequests unwritten = known;
+        return unwritten != null && !unwritten.anyFrom(0);
     }
 
     /**
