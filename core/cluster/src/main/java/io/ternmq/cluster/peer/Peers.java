@@ -18,6 +18,8 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StaleReadException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -102,7 +104,15 @@ public final class Peers implements AutoCloseable {
 
     public ByteBuffer send(RaftPeerId node, byte[] request) throws IOException {
         var message = Message.valueOf(UnsafeByteOperations.unsafeWrap(request));
-        RaftClientReply reply = client.io().sendStaleRead(message, 0, node);
+        RaftClientReply reply;
+        try {
+            reply = client.io().sendStaleRead(message, 0, node);
+        } catch (StateMachineException e) {
+            // Ratis rejects every read until the node knows of a committed entry.
+            throw e.getCause() instanceof StaleReadException
+                    ? new IOException(node + " is waiting for a leader", e)
+                    : e;
+        }
         if (!reply.isSuccess()) {
             throw new IOException(node + " does not respond: " + reply.getException());
         }
