@@ -108,7 +108,10 @@ public final class JdbcTopics {
                 return found;
             }
             int count = JdbcNames.isOfGroup(name) ? 1 : partitions;
-            boolean unused = insertTopic(connection, name, count, isLimited);
+            if (isLimited) {
+                CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
+            }
+            boolean unused = insertTopic(connection, name, count);
             insertStoredPartitions(connection, name);
             return loadCreated(connection, name);
         });
@@ -147,11 +150,13 @@ public final class JdbcTopics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        var isOwn = new AtomicBoolean(); // survives a retry after a lost connection
+        var isOwn = new AtomicBoolean();
         return session.submit("creating topic '" + name + "'", connection -> {
             if (!isOwn.get()) {
                 var unused = topicAttributes.checked(connection, Map.of(), attributes);
-                isOwn.set(insertTopic(connection, name, count, true));
+                CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
+                isOwn.set(true); // if the response is lost, the retry must finish the topic, not reject it
+                isOwn.set(insertTopic(connection, name, count));
             }
             insertStoredPartitions(connection, name);
             return isOwn.get() ? Optional.of(put(connection, name, count, attributes)) : Optional.empty();
@@ -178,7 +183,7 @@ public final class JdbcTopics {
         if (existing == null || existing.parts().size() < count) {
             int added = existing == null ? count : count - existing.parts().size();
             CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, added);
-            boolean unused = insertTopic(connection, name, count, false);
+            boolean unused = insertTopic(connection, name, count);
             insertPartitions(connection, name, count);
         }
         dialect.update(connection, "UPDATE tern_topic SET partitions = ? WHERE name = ?", count, name);
@@ -199,10 +204,7 @@ public final class JdbcTopics {
     }
 
     /** Returns false if the topic's row exists. A topic becomes visible only once it has partitions. */
-    private boolean insertTopic(Connection connection, String name, int count, boolean isLimited) throws SQLException {
-        if (isLimited) {
-            CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
-        }
+    private boolean insertTopic(Connection connection, String name, int count) throws SQLException {
         return dialect.insertIfAbsent(
                 connection, "INSERT INTO tern_topic (name, partitions) VALUES (?, ?)", name, count);
     }
