@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.client.json.JsonObject;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +97,13 @@ class ClusterFailoverTest {
                         .containsExactlyInAnyOrder("broker-a", "broker-a-shard-1", "broker-a-shard-2");
 
                 cluster.transferTo(1);
+                List<SendReceipt> batched = sendBatch(nodes);
                 cluster.kill(1);
                 Map<String, Long> during = patiently().until(() -> writeQueues(cluster, 2), route -> true);
                 assertThat(during).isEqualTo(expected);
                 assertThat(sendKeys(nodes, "after")).isEqualTo(before);
                 patiently().until(() -> received.size() == 2 * KEYS);
+                assertFoundById(cluster, batched);
             }
 
             cluster.kill(2);
@@ -115,6 +119,26 @@ class ClusterFailoverTest {
             assertThat(cluster.request(3, "POST", "/api/v1/topics/keyed/messages", "x")
                             .statusCode())
                     .isEqualTo(503);
+        }
+    }
+
+    /** The ids of a batch are consecutive, so they share entries of the key index. */
+    private static List<SendReceipt> sendBatch(String nodes) {
+        List<Message> messages = Collections.nCopies(600, Message.to("batched").body(new byte[300]));
+        try (TernMQ mq = TernMQ.open("tern://" + nodes)) {
+            return patiently().until(() -> mq.producer().open().send(messages), receipts -> true);
+        }
+    }
+
+    private static void assertFoundById(DocumentedCluster cluster, List<SendReceipt> receipts) {
+        for (int i = 0; i < receipts.size(); i += 97) {
+            SendReceipt receipt = receipts.get(i);
+            String path = "/api/v1/topics/batched/messages/" + receipt.id();
+            patiently()
+                    .untilAsserted(
+                            () -> assertThat(cluster.request(2, "GET", path, "").body())
+                                    .contains(receipt.id())
+                                    .containsPattern("\"offset\": ?" + receipt.offset() + "\\b"));
         }
     }
 
