@@ -150,6 +150,12 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <!-- Maven resolves the prefix of spotless:apply in the first module, which is this one. -->
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
