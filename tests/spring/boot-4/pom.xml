@@ -264,7 +264,7 @@
             <exclude>**/AheadOfTimeTest.java</exclude>
           </excludes>
           <!-- There is no option that TernMQ would need. -->
-          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m @{jvm.coverage}</argLine>
           <systemPropertyVariables>
             <!-- The samples' settings are on the class path, and only for them. -->
             <spring.config.name>none</spring.config.name>

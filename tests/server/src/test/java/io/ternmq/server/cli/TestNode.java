@@ -102,6 +102,7 @@ interface TestNode {
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-BytecodeVerificationRemote", // a quarter of a start
+                    "-Dkeystore.pkcs12.keyPbeIterationCount=1", // as in server.options
                     "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                     "--add-opens=java.base/java.nio=ALL-UNNAMED",
                     "-cp",

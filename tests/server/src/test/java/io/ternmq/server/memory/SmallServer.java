@@ -54,6 +54,7 @@ final class SmallServer implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote", // a quarter of a start
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1", // as in server.options
                 "-Dio.netty.leakDetection.level=disabled",
                 "-Dio.netty.tryReflectionSetAccessible=true",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
