@@ -13,7 +13,7 @@ public final class AppliedIndexTracker {
     /**
      * A flush of the log is requested after this many bytes, because a larger flush would delay the Raft log's fsyncs.
      */
-    private static final long UNFLUSHED_BYTES_MAX = 1024 * 1024;
+    private static final long UNFLUSHED_BYTES_MAX = 4L * 1024 * 1024;
 
     private final AppliedIndexFile file;
     private volatile AppliedIndex written;
