@@ -33,7 +33,8 @@ class BomTest {
     void managesOnlyOurOwnVersions() throws IOException {
         String bom = read("bom/pom.xml");
         assertThat(bom).doesNotContain("<parent>", "<scope>");
-        assertThat(all("<groupId>(.*?)<", bom)).containsOnly("io.ternmq");
+        String imported = bom.replaceFirst("(?s)<build>.*</build>", ""); // an import ignores build plugins
+        assertThat(all("<groupId>(.*?)<", imported)).containsOnly("io.ternmq");
         assertThat(all("<version>(.*?)<", bom).get(0))
                 .isEqualTo(all("<version>(.*?)<", read("pom.xml")).get(0));
     }
