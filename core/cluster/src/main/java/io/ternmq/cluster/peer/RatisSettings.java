@@ -28,10 +28,9 @@ public final class RatisSettings {
 
     /**
      * How much of the Raft log is preallocated with zeros at a time. Preallocation avoids an fsync of the file's
-     * metadata for small entries, but writes each byte twice. It also adds up to this many zeros to the fsync of
-     * each larger entry.
+     * metadata for small entries, but writes each byte twice. An entry of this size or more is written only once.
      */
-    private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("32KB");
+    private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("256KB");
 
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 

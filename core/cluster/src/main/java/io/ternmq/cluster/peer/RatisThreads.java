@@ -53,7 +53,7 @@ public final class RatisThreads {
      * Replaces the member's executors. Call while the member initializes its state machine, before it accepts entries.
      */
     public static void beforeStart(RaftServer.Division member) {
-        write(member, "serverExecutor", new BorrowedExecutor(new AppendExecutor()));
+        write(member, "serverExecutor", SHARED);
         // Ratis blocks the caller until this executor has run the task, so a separate thread has no benefit.
         write(member, "clientExecutor", new BorrowedExecutor(Runnable::run));
 

@@ -1,6 +1,5 @@
 package io.ternmq.cluster.raft;
 
-import io.ternmq.cluster.peer.AppendExecutor;
 import io.ternmq.cluster.peer.RatisThreads;
 import java.io.IOException;
 import java.util.NavigableMap;
@@ -27,9 +26,6 @@ final class ResendGuard {
     private static final long POLL_MS = 2;
     private static final long WAIT_MS_MAX = 10_000;
 
-    /** Smaller requests are fsynced too quickly to be worth a second call into Ratis. */
-    static final int EARLY_COMMIT_BYTES_MIN = 128 * 1024;
-
     private final RaftServer server;
     private final Object oneAtATime = new Object();
     /** Cached, because a server has only one Raft group in its lifetime. */
@@ -41,29 +37,7 @@ final class ResendGuard {
 
     /** Passes a request of an append connection to Ratis. May block. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        return run(request, () -> AppendExecutor.inline(() -> commitAndAppend(request)));
-    }
-
-    /**
-     * Lets the follower apply the committed entries while it fsyncs the request's. Ratis would advance the commit index
-     * only after that fsync. A request without its entries is a valid heartbeat, which Ratis checks like any other.
-     */
-    private CompletableFuture<AppendEntriesReplyProto> commitAndAppend(AppendEntriesRequestProto request)
-            throws IOException {
-        if (request.getSerializedSize() >= EARLY_COMMIT_BYTES_MIN && request.hasPreviousLog() && isAllWritten()) {
-            var heartbeat =
-                    server.appendEntriesAsync(request.toBuilder().clearEntries().build());
-            if (heartbeat.isCompletedExceptionally()) {
-                return heartbeat; // the leader's term may not be on disk
-            }
-        }
-        return server.appendEntriesAsync(request);
-    }
-
-    /** An unwritten request may still have to replace entries of an earlier leader. */
-    private boolean isAllWritten() {
-        UnwrittenRequests unwritten = known;
-        return unwritten != null && !unwritten.anyFrom(0);
+        return run(request, () -> server.appendEntriesAsync(request));
     }
 
     /**

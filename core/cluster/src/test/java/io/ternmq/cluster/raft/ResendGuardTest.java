@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -22,8 +21,6 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -31,7 +28,6 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays the leader of a real follower. */
@@ -69,45 +65,6 @@ class ResendGuardTest {
                 channel.shutdownNow();
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 1", "2, -1"})
-    void aLargeRequestCommitsEarlierEntriesDuringItsFsyncOnlyIfTheyAreTheLeaders(
-            long previousTerm, long committed, @TempDir Path directory) throws IOException {
-        try (var group = new RaftTestGroup(directory, 2, ELECTION_TIMEOUT_MS)) {
-            RatisNode follower = group.add(AppendTransportTest::current);
-            group.serve(0);
-            var guard = new ResendGuard(follower.division().getRaftServer());
-            guard.append(request(group, 2)).join();
-            CompletableFuture<Void> disks = group.hangDisks();
-            try {
-                var response = guard.append(largeThirdEntry(group, previousTerm));
-
-                assertThat(follower.division().getRaftLog().getLastCommittedIndex())
-                        .isEqualTo(committed);
-                disks.complete(null);
-                assertThat(response.join().getResult())
-                        .isEqualTo(committed < 0 ? AppendResult.INCONSISTENCY : AppendResult.SUCCESS);
-            } finally {
-                disks.complete(null);
-            }
-        }
-    }
-
-    /** From the leader of term 2, which has already committed the entry with another follower. */
-    private static AppendEntriesRequestProto largeThirdEntry(RaftTestGroup group, long previousTerm) {
-        var request = request(group, 3).toBuilder()
-                .removeEntries(0)
-                .removeEntries(0)
-                .setLeaderTerm(2)
-                .setLeaderCommit(2)
-                .setPreviousLog(TermIndex.valueOf(previousTerm, 1).toProto());
-        request.getEntriesBuilder(0)
-                .setTerm(2)
-                .getStateMachineLogEntryBuilder()
-                .setLogData(ByteString.copyFrom(new byte[ResendGuard.EARLY_COMMIT_BYTES_MIN]));
-        return request.build();
     }
 
     private ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> start(
