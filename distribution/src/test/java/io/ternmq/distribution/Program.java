@@ -87,7 +87,7 @@ public record Program(Process process, Path log) implements AutoCloseable {
 
     /** Waits for the banner of {@code tern server} and returns the address for clients. */
     public String awaitServer() {
-        return awaitOutput("clients +(\\S+)\\s");
+        return awaitOutput("(?m)^  clients +(\\S+)\\s");
     }
 
     @Override

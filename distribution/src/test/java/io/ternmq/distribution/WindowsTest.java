@@ -50,7 +50,9 @@ class WindowsTest {
         Program.start(directory, VARIABLES, List.of("wine", "wineboot", "-i")).succeeds();
         Path unpacked = Packages.unpack(".zip", driveC.resolve("Program Files (x86)"));
         home = "C:\\Program Files (x86)\\" + unpacked.getFileName();
-        VARIABLES.put("TERN_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        VARIABLES.put(
+                "TERN_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
         VARIABLES.put("WINEPATH", home + "\\bin");
     }
 
@@ -78,6 +80,11 @@ class WindowsTest {
         return Program.start(driveC, VARIABLES, command);
     }
 
+    /** Under Wine on a busy machine, a first request can exceed the default timeout of five seconds. */
+    private static String connectOptions(Program server) {
+        return " --timeout " + TIMEOUT.toSeconds() + " --connect " + server.awaitServer();
+    }
+
     /** Sends a signal to the JVM that was started with this data directory; Wine turns INT into Ctrl-C. */
     private static void signal(String name, String data) throws IOException {
         String script = """
@@ -93,7 +100,7 @@ class WindowsTest {
     void aServerKeepsMessagesOverAKillAndStopsOnCtrlC() throws IOException {
         String data = "C:\\my data";
         try (Program server = tern("server --port 0 --data", data)) {
-            String connect = " --connect " + server.awaitServer();
+            String connect = connectOptions(server);
             tern("pub orders --tag paid --key 42" + connect + " --body", "你好 & *")
                     .succeeds();
             assertThat(tern("server --port 0 --data", data).fails()).containsPattern("locked by process \\d+");
@@ -101,7 +108,7 @@ class WindowsTest {
             server.exitStatus();
         }
         try (Program server = tern("server --port 0 --data", data)) {
-            String connect = " --connect " + server.awaitServer();
+            String connect = connectOptions(server);
             assertThat(tern("sub orders --group billing --from earliest --count 1" + connect)
                             .succeeds())
                     .contains("你好 & *");
@@ -125,7 +132,7 @@ class WindowsTest {
         Files.writeString(driveC.resolve("large"), "x".repeat(300_000));
         String small = " --set log.segment-size=64KiB --set log.checkpoint-size=64KiB --set log.retention-time=1s";
         try (Program server = tern("server --port 0 --data " + data + small)) {
-            String connect = " --connect " + server.awaitServer();
+            String connect = connectOptions(server);
             for (int i = 0; i < 3; i++) {
                 tern("pub large --key 42 --file C:\\large" + connect).succeeds();
             }
@@ -140,7 +147,7 @@ class WindowsTest {
     @Tag("soak")
     void aBackupIsTakenAndRestored() throws IOException {
         try (Program server = tern("server --port 0 --data original")) {
-            String connect = " --connect " + server.awaitServer();
+            String connect = connectOptions(server);
             tern("pub orders --body hello" + connect).succeeds();
             tern("backup C:\\backups --keep 1" + connect).succeeds();
             tern("backup C:\\backups --keep 1" + connect).succeeds();

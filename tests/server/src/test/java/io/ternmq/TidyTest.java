@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Habits that only the source text shows, checked so that reviews can be about design. */
 class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
+    private static final List<Path> SOURCES = javaFiles(ROOT);
 
     // Put together here, so that this file does not find itself.
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X:)");
@@ -77,23 +78,19 @@ class TidyTest {
     }
 
     private static Stream<Path> sources(Predicate<Path> which) {
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            List<Path> folders = modules.filter(Files::isDirectory)
-                    .filter(folder -> !folder.getFileName().toString().startsWith("."))
-                    .toList();
-            return folders.stream().flatMap(TidyTest::javaFiles).filter(which);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return SOURCES.stream().filter(which);
     }
 
-    private static Stream<Path> javaFiles(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files
-                    .filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !file.toString().contains("/target/"))
-                    .toList()
-                    .stream();
+    /** Does not enter {@code target}, where the tests of other modules delete files at the same time. */
+    private static List<Path> javaFiles(Path path) {
+        if (!Files.isDirectory(path)) {
+            return path.toString().endsWith(".java") ? List.of(path) : List.of();
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(entry -> !entry.endsWith("target"))
+                    .filter(entry -> !entry.getFileName().toString().startsWith("."))
+                    .flatMap(entry -> javaFiles(entry).stream())
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

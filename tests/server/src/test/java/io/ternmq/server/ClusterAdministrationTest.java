@@ -1,5 +1,7 @@
 package io.ternmq.server;
 
+import static io.ternmq.node.ShardHandle.State.LOCAL;
+import static io.ternmq.node.ShardHandle.State.REMOTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +29,7 @@ class ClusterAdministrationTest {
 
     @Test
     void eachNodeAnswersForTheShardsOfBoth() throws Exception {
-        List<Integer> ports = NodePorts.find(2);
+        List<Integer> ports = NodePorts.find(2).stream().sorted().toList();
         List<ClusteredServer> servers = ports.stream()
                 .map(port -> CompletableFuture.supplyAsync(() -> start(port, ports), work -> new Thread(work).start()))
                 .toList()
@@ -35,14 +37,11 @@ class ClusterAdministrationTest {
                 .map(CompletableFuture::join)
                 .toList();
         try {
-            await("one shard led by each node")
+            // After the first election each node may lead the other's shard, and they would swap during the checks.
+            await("each shard led by its preferred leader")
                     .atMost(LONGEST)
-                    .until(() -> servers.stream()
-                            .allMatch(server -> server.node().router().shards().stream()
-                                    .map(ShardHandle::state)
-                                    .sorted()
-                                    .toList()
-                                    .equals(List.of(ShardHandle.State.LOCAL, ShardHandle.State.REMOTE))));
+                    .until(() -> states(servers.get(0)).equals(List.of(LOCAL, REMOTE))
+                            && states(servers.get(1)).equals(List.of(REMOTE, LOCAL)));
             for (int port : ports) {
                 for (int shardPort : List.of(port, port + ShardSpec.PORTS_APART)) {
                     check(new HttpApi(shardPort - HTTP_PORT_BELOW, ""), "orders-" + shardPort, ports);
@@ -51,6 +50,10 @@ class ClusterAdministrationTest {
         } finally {
             servers.forEach(ClusteredServer::close);
         }
+    }
+
+    private static List<ShardHandle.State> states(ClusteredServer server) {
+        return server.node().router().shards().stream().map(ShardHandle::state).toList();
     }
 
     private static void check(HttpApi api, String topic, List<Integer> ports) throws Exception {

@@ -39,14 +39,14 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 @SuppressWarnings("deprecation") // the plain pull consumer shows what is in a queue
 final class ClusterClients implements Closeable {
     static final Duration LONGEST = Duration.ofMinutes(4);
-    private static final int SENDS_BETWEEN = 20;
+    private static final int SENDS_BETWEEN = 10;
     private static final int QUEUES = 4;
     /** For all but sends: a machine that does much else takes its time for the first answers. */
     private static final int START_TIMEOUT_MS = 15_000;
 
     private final String topic = GrpcClients.unique("orders");
     private final List<ServerProcess> nodes;
-    private final Duration grpcTimeout;
+    private final Duration requestTimeout;
     private final List<Closeable> open = new ArrayList<>();
     private final List<SteadySender> senders = new ArrayList<>();
     /** By body, where each message lies and how it came there. */
@@ -55,10 +55,10 @@ final class ClusterClients implements Closeable {
     private List<Map<String, Integer>> consumed = List.of();
     private OwnClient ownClient;
 
-    /** @param grpcTimeout for which a gRPC client waits for an answer */
-    ClusterClients(List<ServerProcess> nodes, Duration grpcTimeout) {
+    /** @param requestTimeout of a gRPC request, and of a remoting send with all its retries */
+    ClusterClients(List<ServerProcess> nodes, Duration requestTimeout) {
         this.nodes = nodes;
-        this.grpcTimeout = grpcTimeout;
+        this.requestTimeout = requestTimeout;
     }
 
     /** Makes the topic, and begins to consume and to send. */
@@ -135,7 +135,7 @@ final class ClusterClients implements Closeable {
         return ClientConfiguration.newBuilder()
                 .setEndpoints(nodes.stream().map(ServerProcess::grpcAddress).collect(Collectors.joining(";")))
                 .enableSsl(false)
-                .setRequestTimeout(grpcTimeout)
+                .setRequestTimeout(requestTimeout)
                 .build();
     }
 
@@ -156,6 +156,7 @@ final class ClusterClients implements Closeable {
         remoting.setNamesrvAddr(addresses());
         remoting.setInstanceName(GrpcClients.unique("remoting"));
         remoting.setRetryTimesWhenSendFailed(5);
+        remoting.setSendMsgTimeout((int) requestTimeout.toMillis());
         remoting.setMqClientApiTimeout(START_TIMEOUT_MS);
         remoting.start();
         open.add(remoting::shutdown);
