@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Pushes everything that a client can make grow until it is rejected, on a server with 128 MB of heap. The server must
- * live, serve the clients it has, and start again.
+ * live, serve the clients it has, and start again. Of the tables tagged {@code soak}, every build runs one row, and
+ * {@code bench/soak --memory} runs all.
  */
 class GrowthTest {
     static final String PROBE = "probe";
@@ -57,6 +58,12 @@ class GrowthTest {
         return STORED;
     }
 
+    @Test
+    void partitionsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
+        storedStateIsRejectedAndFitsAtTheNextStart(HttpGrowth.PARTITIONS, folder);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
     @MethodSource("stored")
     void storedStateIsRejectedAndFitsAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {
@@ -102,6 +109,12 @@ class GrowthTest {
         return TlsGrowth.TRANSIENT;
     }
 
+    @Test
+    void grpcConnectionsWithTlsAreChargedWhatTheyTake(@TempDir Path folder) throws Exception {
+        tlsConnectionsAreChargedWhatTheyTake(TlsGrowth.connectionsTo("grpc"), folder);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
     @MethodSource("encrypted")
     void tlsConnectionsAreChargedWhatTheyTake(Dimension dimension, @TempDir Path folder) throws Exception {
@@ -114,6 +127,12 @@ class GrowthTest {
         return HttpGrowth.ACCOUNTS;
     }
 
+    @Test
+    void grantsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
+        accountsAreRejectedAndFitAtTheNextStart(HttpGrowth.GRANTS, folder);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
     @MethodSource("accounts")
     void accountsAreRejectedAndFitAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {

@@ -30,13 +30,15 @@ final class HttpGrowth {
     static final Dimension SCHEDULE_BODIES =
             new Dimension("HTTP schedule bodies", BUSY + BUDGET, server -> schedules(server, 64_000, 1));
 
+    static final Dimension GRANTS = new Dimension("HTTP grants", BUSY + BUDGET, HttpGrowth::grants);
+
     /** These need an administrator. */
     static final List<Dimension> ACCOUNTS = List.of(
             new Dimension(
                     "HTTP users",
                     BUSY + "users: 10000",
                     server -> concurrently(i -> server.http("PUT", "users/" + "u".repeat(100) + i, "{}"))),
-            new Dimension("HTTP grants", BUSY + BUDGET, HttpGrowth::grants),
+            GRANTS,
             new Dimension(
                     "HTTP tokens",
                     BUSY + "tokens: 10000",

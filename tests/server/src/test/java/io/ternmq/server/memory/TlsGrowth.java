@@ -25,11 +25,14 @@ final class TlsGrowth {
     private static final int RESPONSE_BYTES = 4;
 
     static final List<Dimension> TRANSIENT = Stream.of("broker", "grpc", "http", "mqtt")
-            .map(protocol ->
-                    new Dimension("TLS connections to " + protocol, "closed", server -> connections(server, protocol)))
+            .map(TlsGrowth::connectionsTo)
             .toList();
 
     private TlsGrowth() {}
+
+    static Dimension connectionsTo(String protocol) {
+        return new Dimension("TLS connections to " + protocol, "closed", server -> connections(server, protocol));
+    }
 
     private static String connections(SmallServer server, String protocol) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
