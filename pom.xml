@@ -130,6 +130,8 @@
     <jvm.coverage></jvm.coverage>
     <!-- Huge pages for the JVMs of tests; filled by .ci/run where the kernel has them. -->
     <jvm.pages></jvm.pages>
+    <!-- The tests' temporary directory; filled by .ci/run where it can be in memory. -->
+    <jvm.tmpdir></jvm.tmpdir>
     <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
     <jvm.newer></jvm.newer>
     <lint.newer></lint.newer>
@@ -529,7 +531,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>

@@ -13,6 +13,11 @@
   <name>TernMQ remoting</name>
   <description>RocketMQ's remoting protocol on Netty, translated to commands of the shard.</description>
 
+  <properties>
+    <!-- The server waits for this module, whose tests mostly wait, too. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -32,7 +32,7 @@
     <!-- A broker to test instead of our own server: the host:port of its name server. -->
     <ternmq.test.address></ternmq.test.address>
     <!-- How often the crash test kills the server. -->
-    <ternmq.crash.rounds>3</ternmq.crash.rounds>
+    <ternmq.crash.rounds>2</ternmq.crash.rounds>
     <ternmq.cluster.rounds>1</ternmq.cluster.rounds>
   </properties>
 

@@ -100,8 +100,8 @@
         <!-- Only tests that ask for it run side by side. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- This module takes longest; with one JVM the build would end on one core. -->
-          <forkCount>2</forkCount>
+          <!-- This module takes longest; its tests wait half of the time. -->
+          <forkCount>3</forkCount>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

@@ -12,6 +12,11 @@
   <name>TernMQ compatibility rocketmq-4</name>
   <description>The shared scenarios, run with the official RocketMQ 4.x client. Tests only.</description>
 
+  <properties>
+    <!-- Scenarios about the server's storage run with the newer client; -DexcludedGroups= runs them here, too. -->
+    <excludedGroups>soak,storage</excludedGroups>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Built before us. -->

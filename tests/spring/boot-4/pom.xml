@@ -23,6 +23,7 @@
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <jvm.coverage></jvm.coverage>
     <jvm.pages></jvm.pages>
+    <jvm.tmpdir></jvm.tmpdir>
   </properties>
 
   <dependencies>
@@ -264,7 +265,7 @@
             <exclude>**/AheadOfTimeTest.java</exclude>
           </excludes>
           <!-- There is no option that TernMQ would need. -->
-          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m @{jvm.coverage}</argLine>
           <systemPropertyVariables>
             <!-- The samples' settings are on the class path, and only for them. -->
             <spring.config.name>none</spring.config.name>
@@ -283,7 +284,7 @@
                 <include>**/AheadOfTimeTest.java</include>
               </includes>
               <excludes combine.self="override"/>
-              <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+              <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
             </configuration>
           </execution>
         </executions>

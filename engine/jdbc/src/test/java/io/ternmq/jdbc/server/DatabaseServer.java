@@ -230,7 +230,9 @@ public final class DatabaseServer implements AutoCloseable {
                         "--datadir=" + data,
                         "--auth-root-authentication-method=normal",
                         "--skip-test-db");
-            case MYSQL -> List.of(program("mysqld"), "--no-defaults", "--initialize-insecure", "--datadir=" + data);
+            case MYSQL ->
+                withMySqlOptions(
+                        List.of(program("mysqld"), "--no-defaults", "--initialize-insecure", "--datadir=" + data));
         };
     }
 
@@ -304,17 +306,23 @@ public final class DatabaseServer implements AutoCloseable {
                         "--character-set-server=utf8mb4");
         };
         try {
-            process = begin(kind == DatabaseKind.MYSQL ? withoutX(command) : command);
+            process = begin(kind == DatabaseKind.MYSQL ? withMySqlOptions(command) : command);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         awaitAnswer(process, urlAt(port));
     }
 
-    /** MySQL would listen for another protocol on a port of its own. */
-    private static List<String> withoutX(List<String> command) {
+    private List<String> withMySqlOptions(List<String> command) {
         List<String> all = new ArrayList<>(command);
-        all.add("--mysqlx=OFF");
+        all.add("--loose-mysqlx=OFF"); // it would listen on another port
+        if (!isDurable) {
+            all.addAll(List.of(
+                    "--sync-binlog=0",
+                    "--innodb-doublewrite=OFF",
+                    "--innodb-log-writer-threads=OFF", // they spin
+                    "--performance-schema=OFF"));
+        }
         return all;
     }
 

@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.producer.SendStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see of a server whose disk is full, or has changed what was written. */
+@Tag("storage")
 class DiskTroubleTest {
     private static final int SERVICE_NOT_AVAILABLE = 14;
 

@@ -16,7 +16,7 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 /** A producer at work: sends numbered messages one after the other, and remembers which were acknowledged and by which queue. */
 final class Load implements AutoCloseable {
     /** Without a pause, the load would take the CPU from all other tests while its own waits. */
-    private static final long PAUSE_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = 10_000_000;
 
     private final DefaultMQProducer producer;
     private final String topic;

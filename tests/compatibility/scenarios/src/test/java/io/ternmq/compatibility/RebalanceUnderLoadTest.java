@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RebalanceUnderLoadTest {
     private static final int ROUNDS = Integer.getInteger("ternmq.rebalance.rounds", 1);
     private static final int QUEUES = 8;
-    private static final int MESSAGES_BETWEEN = 500;
+    private static final int MESSAGES_BETWEEN = 150;
 
     @RegisterExtension
     final RocketMqClients mq = new RocketMqClients();

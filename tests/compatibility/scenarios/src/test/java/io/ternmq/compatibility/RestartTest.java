@@ -14,6 +14,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -70,6 +71,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("storage")
     void messagesTopicsAndOffsetsAreThereAgain(End end) throws Exception {
         String topic = mq.topic(2);
         String group = newGroup();
@@ -111,6 +113,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("storage")
     void aFailedMessageComesOnceMoreThoughTheServerWasKilled() throws Exception {
         String topic = mq.topic(1);
         String group = newGroup();
@@ -152,6 +155,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("storage")
     void aMessageWaitingForItsTimeSurvives() throws Exception {
         String topic = mq.topic(1);
         var delayed = RocketMqClients.message(topic, "delayed");

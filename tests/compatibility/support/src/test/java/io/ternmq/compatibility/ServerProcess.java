@@ -458,7 +458,7 @@ final class ServerProcess implements AutoCloseable {
         builder.environment().put("JAVA_HOME", jdk().home().toString());
         // Not for single servers, whose resident memory is measured.
         String pages = isNode(command) ? " " + System.getProperty("jvm.pages", "") : "";
-        builder.environment().put("TERN_JAVA_OPTS", QUICK_COMPILER + pages);
+        builder.environment().put("TERN_JAVA_OPTS", QUICK_COMPILER + " -XX:-BytecodeVerificationRemote" + pages);
         return builder.start();
     }
 

@@ -15,7 +15,7 @@ final class SteadySender implements AutoCloseable {
     }
 
     /** A soak has the machine to itself. */
-    private static final long PAUSE_MS = Integer.getInteger("ternmq.cluster.rounds", 1) > 2 ? 5 : 20;
+    private static final long PAUSE_MS = Integer.getInteger("ternmq.cluster.rounds", 1) > 2 ? 5 : 100;
 
     private final String name;
     private final Way way;

@@ -9,7 +9,8 @@ final class Waiting {
     /** Three of the clients' rebalances: longer than anything takes on a machine that does much else besides. */
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final long POLL_STEP_MS = 10;
+    private static final long POLL_MS_MAX = 250;
 
     private Waiting() {}
 
@@ -17,9 +18,10 @@ final class Waiting {
         return within(LONGEST);
     }
 
+    /** Polls with a backoff, because many conditions send requests and would slow down the server they wait for. */
     static ConditionFactory within(Duration timeout) {
         return Awaitility.await()
-                .pollInterval(POLL_INTERVAL)
+                .pollInterval((count, previous) -> Duration.ofMillis(Math.min(POLL_MS_MAX, count * POLL_STEP_MS)))
                 .pollDelay(Duration.ZERO)
                 .atMost(timeout);
     }
