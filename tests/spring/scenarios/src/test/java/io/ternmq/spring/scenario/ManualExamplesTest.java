@@ -27,7 +27,6 @@ class ManualExamplesTest {
             import static org.assertj.core.api.Assertions.assertThat;
             import io.ternmq.*;
             import io.ternmq.TransactionChecker.Decision;
-            import io.ternmq.admin.CronForm;
             import io.ternmq.junit.TestClock;
             import io.ternmq.spring.*;
             import io.ternmq.spring.test.*;
