@@ -152,7 +152,7 @@ class BothProtocolsTest {
             Producer producer = clients.producer(topic);
             List<String> sent = new ArrayList<>();
 
-            Waiting.soon().until(() -> {
+            Waiting.soon().pollInterval(Duration.ofMillis(20)).until(() -> {
                 send(producer, topic, sent, 1);
                 return receiving.isDone() && popped.size() >= SOME;
             });

@@ -105,7 +105,7 @@ class CompactionTest {
     /** Sends until the log has grown over everything there was, which then is compacted. */
     private void outlive(DefaultMQProducer producer, MessageQueue queue) throws Exception {
         String filler = mq.topic(1);
-        String body = "x".repeat(32_000);
+        String body = "x".repeat(4_000); // the client would compress a larger one to a few bytes
         long end = mq.admin().maxOffset(queue);
         Waiting.within(Duration.ofMinutes(2)).until(() -> {
             for (int i = 0; i < 10; i++) {
