@@ -40,6 +40,7 @@ final class MqAdmin implements AutoCloseable {
         var command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx96m",
+                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Duser.home=" + System.getProperty("user.home"),
                 "-Drocketmq.home.dir=" + home.toAbsolutePath(),

@@ -44,7 +44,7 @@ final class OrderlyProcess implements AutoCloseable {
     static OrderlyProcess start(String address, String group, String topic, Ways ways, Noted noted) throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx64m", "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.add("-Duser.home=" + System.getProperty("user.home"));
         ways.properties().forEach((name, value) -> command.add("-D" + name + "=" + value));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), OrderlyProcess.class.getName()));
