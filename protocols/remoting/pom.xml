@@ -14,7 +14,7 @@
   <description>RocketMQ's remoting protocol on Netty, translated to commands of the shard.</description>
 
   <properties>
-    <!-- The server waits for this module, whose tests mostly wait, too. -->
+    <!-- These tests are mostly idle, and the server module cannot be built until they end. -->
     <forkCount>2</forkCount>
   </properties>
 

@@ -80,7 +80,7 @@ class WindowsTest {
         return Program.start(driveC, VARIABLES, command);
     }
 
-    /** Under Wine on a busy machine, a first request can exceed the default timeout of five seconds. */
+    /** Raises the request timeout, so that the tests do not depend on the machine's speed. */
     private static String connectOptions(Program server) {
         return " --timeout " + TIMEOUT.toSeconds() + " --connect " + server.awaitServer();
     }

@@ -19,7 +19,7 @@ class RollingUpdateTest {
     private static final int NODES = 3;
     private static final int ROUNDS = Math.min(5, Integer.getInteger("ternmq.cluster.rounds", 1));
 
-    /** A soak has the machine to itself and uses the clients' default. In a build, other tests can stall a node longer. */
+    /** A soak uses the clients' default timeout. A build allows more, because other tests compete for the CPU. */
     private static final Duration REQUEST_TIMEOUT = ROUNDS > 2 ? Duration.ofSeconds(3) : GrpcClients.REQUEST_TIMEOUT;
 
     private List<ServerProcess> nodes = List.of();
