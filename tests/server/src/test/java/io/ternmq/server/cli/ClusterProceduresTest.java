@@ -37,7 +37,7 @@ class ClusterProceduresTest {
     private Path directory;
 
     @ParameterizedTest(name = "{0} shards")
-    @ValueSource(ints = 1)
+    @ValueSource(ints = {1, 3})
     void nodesAreAddedRemovedReplacedAndRestarted(int shards) throws Exception {
         try (var cluster = new DocumentedCluster(directory, shards)) {
             cluster.follow(START);
@@ -79,12 +79,6 @@ class ClusterProceduresTest {
                 }
             }
         }
-    }
-
-    @Test
-    @Tag("soak")
-    void nodesWithThreeShardsAreAddedRemovedReplacedAndRestarted() throws Exception {
-        nodesAreAddedRemovedReplacedAndRestarted(3);
     }
 
     @ParameterizedTest(name = "{0} shards")
