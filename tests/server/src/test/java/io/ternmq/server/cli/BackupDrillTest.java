@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupDrillTest {
     private static final int SHARDS = 2;
     private static final int SENDERS = 3;
-    private static final String START = "## Start one";
+    private static final String START = "## Start a cluster";
 
     /** When each message was sent and acknowledged. */
     private final Map<String, Instant[]> acknowledged = new ConcurrentHashMap<>();

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients, users and probes see when the leader changes or is missing. */
 class ClusterFailoverTest {
-    private static final String START = "## Start one";
+    private static final String START = "## Start a cluster";
     private static final int KEYS = 24;
     private static final int GRPC_BELOW = 1;
     private static final int MQTT_ABOVE = 4;
@@ -288,7 +288,7 @@ class ClusterFailoverTest {
 
     @Test
     void withTheDocumentedCertificatesNodesShareTheKeyAlsoWithOneThatJoins() throws Exception {
-        String script = String.join("\n", documented("## Encrypt what nodes say"))
+        String script = String.join("\n", documented("## TLS between nodes"))
                 .replace("10.0.0.1 10.0.0.2 10.0.0.3", "127.0.0.1");
         Process openssl = new ProcessBuilder("bash", "-ec", script)
                 .directory(directory.toFile())

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * repeats the procedures with processes and SIGKILL.
  */
 class ClusterProceduresTest {
-    private static final String START = "## Start one";
+    private static final String START = "## Start a cluster";
     private static final String REPLACE = "**Replace a dead node.**";
     private static final int ROUNDS = Math.max(1, Math.min(SOAK_ROUNDS, 6));
 

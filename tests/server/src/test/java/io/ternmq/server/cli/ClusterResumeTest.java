@@ -89,7 +89,7 @@ class ClusterResumeTest {
     @ValueSource(ints = {1, 3})
     void clientsResumeWithoutWaitingForALeaseOrARouteRefresh(int shards) throws Exception {
         try (var cluster = new DocumentedCluster(directory, shards)) {
-            List<String> commands = documented("## Start one");
+            List<String> commands = documented("## Start a cluster");
             for (int node = 1; node <= 3; node++) {
                 TestNode unused =
                         cluster.start(commands.get(node - 1) + " --set mqtt.port=" + (cluster.port(node) + MQTT_ABOVE));

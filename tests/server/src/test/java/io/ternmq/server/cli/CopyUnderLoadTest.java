@@ -94,7 +94,7 @@ class CopyUnderLoadTest {
         String from = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("moving");
         try (var cluster = new DocumentedCluster(directory, 3);
                 var keyboard = new PipedOutputStream()) {
-            cluster.follow("## Start one");
+            cluster.follow("## Start a cluster");
             String to = "tern://" + cluster.nodes();
             var tern = new CommandRun();
             Future<Integer> copy;
