@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NacosStub implements RegistryFixture {
 
+    static final String REAL_ADDRESS = System.getenv().getOrDefault("NACOS_ADDRESS", "");
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String GROUP = "mq";
     private static final Reply NO_ROUTE =
@@ -51,7 +53,6 @@ final class NacosStub implements RegistryFixture {
 
     private final Kind kind;
     private final @Nullable PemFiles pem;
-    private final String real = System.getenv().getOrDefault("NACOS_ADDRESS", "");
     private final String namespace = "ternmq-" + UUID.randomUUID();
     private final int port = RegistryProcess.freePort();
     private final HttpClient client =
@@ -72,7 +73,6 @@ final class NacosStub implements RegistryFixture {
         this.kind = kind;
         this.pem = pem;
         if (kind == Kind.REAL_NACOS) {
-            assumeTrue(!real.isEmpty(), "NACOS_ADDRESS is not set: only the stubs of Nacos were tested with");
             credentials = System.getenv().getOrDefault("NACOS_CREDENTIALS", "");
         }
     }
@@ -180,7 +180,7 @@ final class NacosStub implements RegistryFixture {
 
     private Reply relay(String method, String target, String bearer, String body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + real + target))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + REAL_ADDRESS + target))
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         HttpResponse<String> response = client.send(

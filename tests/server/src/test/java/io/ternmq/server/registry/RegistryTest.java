@@ -39,13 +39,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -60,9 +61,14 @@ class RegistryTest {
     @TempDir
     private Path folder;
 
+    /** The build cannot install Nacos, so a real one is tested only on request. */
+    static Stream<Kind> registries() {
+        return Stream.of(Kind.values()).filter(kind -> kind != Kind.REAL_NACOS || !NacosStub.REAL_ADDRESS.isEmpty());
+    }
+
     /** One life of a client, with the registry gone in between, and all servers replaced. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("registries")
     @Execution(ExecutionMode.CONCURRENT)
     void aRunningClientFollowsItsServersWhateverHappensToTheRegistry(Kind kind) throws Exception {
         List<String> received = new CopyOnWriteArrayList<>();
@@ -90,7 +96,7 @@ class RegistryTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("registries")
     @Execution(ExecutionMode.CONCURRENT)
     void readyServersAreFoundOverTlsWithCredentialsAndByNobodyElse(Kind kind) throws Exception {
         PemFiles pem = PemFiles.make(folder, "registry", System.currentTimeMillis());
@@ -164,7 +170,7 @@ class RegistryTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("registries")
     @Execution(ExecutionMode.CONCURRENT)
     void aServerFollowsItsSettingsAndStartsWithTheLastGoodOnesWhileTheRegistryIsDown(Kind kind) throws Exception {
         var log = new ListAppender<ILoggingEvent>();
