@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ternmq.server.cli.Main;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -45,24 +44,12 @@ class HttpOverloadTest {
     static void start(@TempDir Path folder) throws IOException {
         int port = NodePorts.find(1).get(0);
         log = folder.resolve("log");
-        server = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:MaxDirectMemorySize=96m",
-                        "-XX:+UseSerialGC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1",
-                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
+        server = new ProcessBuilder(ChildJvm.tern(
                         "server",
                         "--port=" + port,
                         "--data=" + folder.resolve("data"),
                         "--set=grpc.enabled=false",
-                        "--set=mqtt.enabled=false")
+                        "--set=mqtt.enabled=false"))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

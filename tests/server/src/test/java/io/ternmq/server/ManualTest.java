@@ -79,7 +79,8 @@ class ManualTest {
         try (var fixture = ServerFixture.start(directory.resolve("data"))) {
             String script = """
                     set -eu -o pipefail
-                    tern() { timeout 60 "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC $OPENS io.ternmq.server.cli.Main "$@"; }
+                    program=("$@")
+                    tern() { timeout 60 "${program[@]}" "$@"; }
                     """
                     + String.join("", commands)
                             .replace("./tern ", "tern ")
@@ -87,16 +88,10 @@ class ManualTest {
                                     "localhost:8080",
                                     "127.0.0.1:" + fixture.server().httpPorts().get(0));
             Path output = directory.resolve("output");
-            ProcessBuilder builder = new ProcessBuilder("bash", "-c", script)
+            ProcessBuilder builder = new ProcessBuilder("bash", "-c", script, "tutorial")
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile());
-            builder.environment()
-                    .put(
-                            "JAVA",
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString());
-            builder.environment().put("OPENS", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
-            builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+            builder.command().addAll(ChildJvm.tern());
             builder.environment()
                     .put("TERN_CONNECT", "127.0.0.1:" + fixture.server().nameServerPort());
             Process shell = builder.start();

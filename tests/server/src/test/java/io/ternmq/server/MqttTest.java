@@ -3,7 +3,6 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.server.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -202,28 +201,21 @@ class MqttTest {
         Path out = folder.resolve("out" + files++);
         Process server = start(
                 out,
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "server",
-                "--data",
-                folder.resolve("data").toString(),
-                "--set",
-                "nameserver.port=0",
-                "--set",
-                "broker.port=0",
-                "--set",
-                "grpc.enabled=false",
-                "--set",
-                "http.enabled=false",
-                "--set",
-                "mqtt.port=" + port);
+                ChildJvm.tern(
+                                "server",
+                                "--data",
+                                folder.resolve("data").toString(),
+                                "--set",
+                                "nameserver.port=0",
+                                "--set",
+                                "broker.port=0",
+                                "--set",
+                                "grpc.enabled=false",
+                                "--set",
+                                "http.enabled=false",
+                                "--set",
+                                "mqtt.port=" + port)
+                        .toArray(String[]::new));
         await().atMost(PATIENCE).until(() -> Files.readString(out).contains("recovery"));
         return server;
     }

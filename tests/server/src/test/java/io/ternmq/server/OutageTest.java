@@ -44,17 +44,11 @@ class OutageTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmn32m",
-                        "-Xmx128m",
-                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
+        server = new ProcessBuilder(ChildJvm.command(
+                        "128m",
+                        ChildJvm.CLASS_PATH,
                         HurriedServer.class.getName(),
-                        folder.resolve("data").toString())
+                        folder.resolve("data").toString()))
                 .redirectError(folder.resolve("log").toFile())
                 .start();
         clock = new PrintStream(server.getOutputStream(), true, StandardCharsets.US_ASCII);

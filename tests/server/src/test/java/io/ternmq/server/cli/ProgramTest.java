@@ -11,6 +11,7 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.ChildJvm;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
@@ -126,7 +127,7 @@ class ProgramTest {
                 application.send(Message.to("scans").body(body));
             }
         }
-        List<String> command = new ArrayList<>(program(
+        List<String> command = new ArrayList<>(ChildJvm.tern(
                 "server",
                 "--store",
                 url,
@@ -277,28 +278,12 @@ class ProgramTest {
     /** @param script runs the program as {@code "$@"} */
     private Process shell(String script, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("bash", "-c", script, "bash"));
-        command.addAll(program(arguments));
+        command.addAll(ChildJvm.tern(arguments));
         return start(command);
     }
 
     private Process start(String... arguments) throws IOException {
-        return start(program(arguments));
-    }
-
-    private static List<String> program(String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dio.netty.machineId=00:00:00:00:00:01",
-                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(List.of(arguments));
-        return command;
+        return start(ChildJvm.tern(arguments));
     }
 
     private Process start(List<String> command) throws IOException {

@@ -2,14 +2,13 @@ package io.ternmq.server.cli;
 
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.server.ChildJvm;
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.ServerConfig;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,20 +93,7 @@ interface TestNode {
 
         /** Returns the command that runs {@code tern}, to which arguments can be added. */
         static List<String> java() {
-            return new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx256m",
-                    "-XX:+UseSerialGC",
-                    "-XX:MetaspaceSize=128m", // no full collections while classes load
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote", // a quarter of a start
-                    "-Dkeystore.pkcs12.keyPbeIterationCount=1", // as in server.options
-                    "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                    "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                    "-cp",
-                    ManagementFactory.getRuntimeMXBean().getClassPath(),
-                    Main.class.getName()));
+            return ChildJvm.command("256m", ChildJvm.CLASS_PATH, Main.class.getName());
         }
 
         Forked(List<String> arguments, Path output) throws IOException {

@@ -2,6 +2,7 @@ package io.ternmq.server.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.server.ChildJvm;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class OverfilledDirectoryTest {
 
     private static void assertOpensServesAndRejectsMore(int sessionCount, int topicCount, Path folder)
             throws Exception {
-        String classPath = BEFORE.isEmpty() ? SmallServer.OWN_CLASS_PATH : Path.of(BEFORE, "lib") + "/*";
+        String classPath = BEFORE.isEmpty() ? ChildJvm.CLASS_PATH : Path.of(BEFORE, "lib") + "/*";
         try (var server = new SmallServer(folder, "768m", classPath)) {
             MqttSocket devices = server.mqtt("devices", MqttSocket.NONE);
             devices.store("commands/first", new byte[1]);

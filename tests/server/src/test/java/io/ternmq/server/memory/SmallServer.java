@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.server.ChildJvm;
 import io.ternmq.server.cli.Main;
 import java.io.IOException;
 import java.net.URI;
@@ -20,7 +21,6 @@ import java.util.List;
 /** A server process with 128 MB of heap that exits if it runs out, and the clients that a test has opened to it. */
 final class SmallServer implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(3);
-    static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
     private static final String HEAP = "128m";
 
@@ -33,7 +33,7 @@ final class SmallServer implements AutoCloseable {
     private JsonNode addresses;
 
     SmallServer(Path folder) throws IOException {
-        this(folder, HEAP, OWN_CLASS_PATH);
+        this(folder, HEAP, ChildJvm.CLASS_PATH);
     }
 
     /** Starts with another heap or version; a {@link #restart} is always this version with 128 MB. */
@@ -44,22 +44,8 @@ final class SmallServer implements AutoCloseable {
 
     private void start(String heap, String classPath) throws IOException {
         Path out = folder.resolve("out");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heap,
-                "-XX:MaxDirectMemorySize=96m",
-                "-XX:+UseSerialGC",
-                "-XX:MetaspaceSize=128m", // no full collections while classes load
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", // a quarter of a start
-                "-Dkeystore.pkcs12.keyPbeIterationCount=1", // as in server.options
-                "-Dio.netty.leakDetection.level=disabled",
-                "-Dio.netty.tryReflectionSetAccessible=true",
-                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "-cp",
+        List<String> command = ChildJvm.command(
+                heap,
                 classPath,
                 Main.class.getName(),
                 "server",
@@ -73,8 +59,8 @@ final class SmallServer implements AutoCloseable {
                 "--set=flush.mode=async",
                 "--set=log.checkpoint-size=4MiB",
                 "--set=connection.count-max=1000000",
-                "--set=mqtt.topic-aliases-max=64"));
-        if (classPath.equals(OWN_CLASS_PATH)) {
+                "--set=mqtt.topic-aliases-max=64");
+        if (classPath.equals(ChildJvm.CLASS_PATH)) {
             command.add("--set=mqtt.topics-max=1000000");
         }
         if (heap.equals(HEAP)) { // More than the heap could hold.
@@ -93,7 +79,7 @@ final class SmallServer implements AutoCloseable {
     /** Kills the process, so that the start also replays the log. */
     void restart() throws Exception {
         close();
-        start(HEAP, OWN_CLASS_PATH);
+        start(HEAP, ChildJvm.CLASS_PATH);
     }
 
     void assertHealthy() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ternmq.server.ChildJvm;
 import io.ternmq.tls.PemFiles;
 import java.io.File;
 import java.io.IOException;
@@ -124,13 +125,9 @@ final class RegistryProcess implements RegistryFixture {
                     "ssl.keyStore.location=" + both,
                     "ssl.trustStore.location=" + pem.certificate()));
         }
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
+        return ChildJvm.command(
+                "128m",
+                ChildJvm.CLASS_PATH,
                 ZooKeeperServerMain.class.getName(),
                 Files.write(folder.resolve("zoo.cfg"), config).toString());
     }
