@@ -44,7 +44,7 @@ public record Filter(Kind kind, String expression) {
      * Matches messages whose properties satisfy a condition. A property that is compared with an integer literal is
      * parsed as an integer. For a decimal property, therefore write {@code price > 10.0}, not {@code price > 10}.
      *
-     * @param condition a condition such as {@code price > 5 AND region = 'eu'}
+     * @param condition a condition such as {@code price > 5.0 AND region = 'eu'}
      * @return the filter
      */
     public static Filter sql(String condition) {

@@ -59,7 +59,8 @@ public interface TernMQ extends Producer, AutoCloseable {
     /**
      * Makes a handler idempotent. Call this method at the start of the transaction that processes the message, and
      * process the message only if it returns true. A concurrent attempt, in any process, waits for the first
-     * transaction to end.
+     * transaction to end. If processing fails, roll back, or the retry is skipped. Spring rolls back on a checked
+     * exception only with {@code @Transactional(rollbackFor = Exception.class)}.
      * <pre>{@code
      * connection.setAutoCommit(false);
      * if (mq.once(message, connection)) {

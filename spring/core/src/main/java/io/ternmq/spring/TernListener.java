@@ -91,7 +91,7 @@ public @interface TernListener {
     /**
      * Consumes only messages whose properties meet a condition.
      *
-     * @return an SQL expression such as {@code price > 5 AND region = 'eu'}
+     * @return an SQL expression such as {@code price > 5.0 AND region = 'eu'}
      */
     String sql() default "";
 

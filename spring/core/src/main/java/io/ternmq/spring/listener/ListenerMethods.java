@@ -38,6 +38,7 @@ final class ListenerMethods {
 
     /** @throws IllegalArgumentException if the method's signature is not supported */
     ListenerMethod of(Object bean, String beanName, Method method, boolean isBatch) {
+        RollbackRules.warnIfMissing(beans, AopProxyUtils.ultimateTargetClass(bean), method);
         ListenerTypes types = new ListenerTypes(beanType(bean, beanName, method), method);
         return new ListenerMethod(bean, method, types, new ListenerArguments(method, types, isBatch, headers, bodies));
     }
