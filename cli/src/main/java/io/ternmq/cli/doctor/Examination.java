@@ -74,7 +74,10 @@ public final class Examination {
         try {
             work.run();
         } catch (AdminException rejected) {
-            findings.accept(Finding.fail(check, rejected.detail(), "").on(node));
+            boolean isNodeFault = !node.isEmpty() && rejected.kind() != AdminException.Kind.FORBIDDEN;
+            String remedy =
+                    isNodeFault ? "restart the node if it is down; otherwise check its log and inter-node port" : "";
+            findings.accept(Finding.fail(check, rejected.detail(), remedy).on(node));
         }
     }
 

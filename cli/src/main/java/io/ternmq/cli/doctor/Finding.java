@@ -40,8 +40,8 @@ public record Finding(Level level, String check, String node, String detail, Str
 
     /** Returns one line, and a second one with the remedy. */
     public String text() {
-        String line = "%-4s  %-11s  %s%s"
-                .formatted(level.name().toLowerCase(Locale.ROOT), check, node.isEmpty() ? "" : node + ": ", detail);
+        String prefix = node.isEmpty() || detail.startsWith(node + " ") ? "" : node + ": ";
+        String line = "%-4s  %-11s  %s%s".formatted(level.name().toLowerCase(Locale.ROOT), check, prefix, detail);
         return remedy.isEmpty() ? line : line + System.lineSeparator() + " ".repeat(19) + "-> " + remedy;
     }
 }

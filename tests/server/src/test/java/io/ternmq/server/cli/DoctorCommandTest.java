@@ -123,7 +123,7 @@ class DoctorCommandTest {
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 tern.fail("doctor");
                 assertThat(tern.out())
-                        .containsPattern("fail +node +127.0.0.1:" + ports.get(2))
+                        .containsPattern("fail +node +127.0.0.1:" + ports.get(2) + " does not respond.*\\s+-> restart")
                         .containsPattern("fsync +127.0.0.1:" + ports.get(1));
             });
         } finally {
