@@ -73,7 +73,9 @@ final class ShopProcess implements AutoCloseable {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", name, Long.toString(process.pid())).start().waitFor();
+        new ProcessBuilder("sh", "-c", "kill " + name + " " + process.pid())
+                .start()
+                .waitFor();
     }
 
     @Override

@@ -23,6 +23,7 @@ class HttpDocTest {
 
     @Test
     void theExamplesWorkAsTheyStandThere() throws IOException, InterruptedException {
+        Programs.assumeInstalled("curl");
         String page = Files.readString(Path.of("..", "..", "docs", "http.md"));
         String script =
                 EXAMPLE.matcher(page).results().map(example -> example.group(1)).collect(Collectors.joining("\n"));

@@ -31,7 +31,7 @@ class HttpVersionTest {
     /** Sends a message. */
     private static String curl(String version, String url) throws IOException, InterruptedException {
         Process curl = new ProcessBuilder(
-                        "curl",
+                        Programs.assumeInstalled("curl"),
                         "-sk",
                         version,
                         "-o",

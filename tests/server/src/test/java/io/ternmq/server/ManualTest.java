@@ -76,6 +76,7 @@ class ManualTest {
     void theTutorialWorksAsWrittenInBothLanguages() throws IOException, InterruptedException {
         List<String> commands = commands("tutorial.md");
         assertThat(commands("tutorial.zh-CN.md")).isEqualTo(commands);
+        Programs.assumeInstalled("curl");
         try (var fixture = ServerFixture.start(directory.resolve("data"))) {
             String script = """
                     set -eu -o pipefail

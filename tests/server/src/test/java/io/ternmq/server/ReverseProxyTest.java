@@ -42,6 +42,8 @@ class ReverseProxyTest {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(Files.exists(NGINX), "nginx is not installed: reverse proxies were not checked");
+        Programs.assumeInstalled("curl");
+        Programs.assumeInstalled("openssl");
         fixture = ServerFixture.start(folder.resolve("data"), "http.trusted-proxies=127.0.0.1");
         direct = "http://127.0.0.1:" + fixture.server().httpPorts().get(0);
         int port = NodePorts.find(1).get(0);

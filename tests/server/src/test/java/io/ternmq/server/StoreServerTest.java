@@ -120,7 +120,7 @@ class StoreServerTest {
         String script =
                 page.split("```python\n", 2)[1].split("```", 2)[0].replace("localhost:8080", "127.0.0.1:" + a.port());
         Path output = folder.resolve("output");
-        Process python = new ProcessBuilder("python3", "-u", "-c", script)
+        Process python = new ProcessBuilder(Programs.assumeInstalled("python3"), "-u", "-c", script)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

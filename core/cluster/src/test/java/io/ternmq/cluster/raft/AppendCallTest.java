@@ -2,6 +2,7 @@ package io.ternmq.cluster.raft;
 
 import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connects to a gRPC server on which the test plays the follower. */
 class AppendCallTest {
+    private static final int COMMAND_NOT_FOUND = 127;
     private static final long GRPC_RESPONSE = -1;
 
     private final BlockingQueue<CompletableFuture<AppendEntriesReplyProto>> received = new LinkedBlockingQueue<>();
@@ -135,11 +137,12 @@ class AppendCallTest {
     private static NodeIdentity selfSigned(Path directory, String name) throws IOException, InterruptedException {
         String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=" + name
                 + " -addext subjectAltName=IP:127.0.0.1 -keyout " + name + ".key -out " + name + ".pem";
-        Process openssl = new ProcessBuilder(command.split(" ", -1))
+        Process openssl = new ProcessBuilder("sh", "-c", command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assumeTrue(openssl.waitFor() != COMMAND_NOT_FOUND, "openssl is not installed");
         assertThat(openssl.waitFor()).as(output).isZero();
         Path certificate = directory.resolve(name + ".pem");
         return new NodeIdentity(certificate, directory.resolve(name + ".key"), certificate);

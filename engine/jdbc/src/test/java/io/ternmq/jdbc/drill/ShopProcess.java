@@ -78,7 +78,7 @@ final class ShopProcess implements AutoCloseable {
 
     private void signal(String name) {
         try {
-            new ProcessBuilder("kill", name, Long.toString(process.pid()))
+            new ProcessBuilder("sh", "-c", "kill " + name + " " + process.pid())
                     .start()
                     .waitFor();
         } catch (IOException e) {

@@ -576,7 +576,7 @@ public final class DatabaseServer implements AutoCloseable {
         }
         try {
             if (kind == DatabaseKind.POSTGRESQL) { // told to end as usual, it would wait for its clients
-                new ProcessBuilder("kill", "-INT", Long.toString(process.pid()))
+                new ProcessBuilder("sh", "-c", "kill -INT " + process.pid())
                         .start()
                         .waitFor();
             } else {

@@ -1,5 +1,7 @@
 package io.ternmq.compatibility;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ final class NodeCertificates {
     /** A node whose clock is behind takes no certificate that is newer. */
     private static final Duration AGE = Duration.ofDays(1);
 
+    private static final int COMMAND_NOT_FOUND = 127;
     private static final String SHOWN_NODES = "10.0.0.1 10.0.0.2 10.0.0.3";
 
     private final Path folder;
@@ -37,7 +40,9 @@ final class NodeCertificates {
         builder.environment().putAll(FakeClock.environment(AGE.negated()));
         Process process = builder.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
+        int status = process.onExit().join().exitValue();
+        assumeTrue(status != COMMAND_NOT_FOUND, "openssl is not installed");
+        if (status != 0) {
             throw new IOException(said);
         }
         return new NodeCertificates(folder.toAbsolutePath().normalize());

@@ -18,6 +18,7 @@ import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.server.Programs;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -290,6 +291,7 @@ class ClusterFailoverTest {
     void withTheDocumentedCertificatesNodesShareTheKeyAlsoWithOneThatJoins() throws Exception {
         String script = String.join("\n", documented("## TLS between nodes"))
                 .replace("10.0.0.1 10.0.0.2 10.0.0.3", "127.0.0.1");
+        Programs.assumeInstalled("openssl");
         Process openssl = new ProcessBuilder("bash", "-ec", script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

@@ -2,9 +2,9 @@ package io.ternmq.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.server.ChildJvm;
+import io.ternmq.server.Programs;
 import io.ternmq.tls.PemFiles;
 import java.io.File;
 import java.io.IOException;
@@ -22,8 +22,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
@@ -67,7 +65,7 @@ final class RegistryProcess implements RegistryFixture {
 
     private List<String> consul() throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                onPath(),
+                Programs.assumeInstalled(program),
                 "agent",
                 "-dev",
                 "-bind=127.0.0.1",
@@ -91,7 +89,7 @@ final class RegistryProcess implements RegistryFixture {
         String own = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + otherPort;
         List<String> command = new ArrayList<>(List.of(
-                onPath(),
+                Programs.assumeInstalled(program),
                 "--data-dir=" + data,
                 "--unsafe-no-fsync",
                 "--listen-client-urls=" + own + (pem == null ? "" : ",https://127.0.0.1:" + tlsPort),
@@ -130,15 +128,6 @@ final class RegistryProcess implements RegistryFixture {
                 ChildJvm.CLASS_PATH,
                 ZooKeeperServerMain.class.getName(),
                 Files.write(folder.resolve("zoo.cfg"), config).toString());
-    }
-
-    private String onPath() {
-        Optional<Path> found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .map(path -> Path.of(path, program))
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(found.isPresent(), program + " is not on the PATH: it was not tested with");
-        return found.orElseThrow().toString();
     }
 
     /** An etcd whose tokens are JWTs, which any change of users invalidates. */
