@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -20,6 +19,8 @@ import org.xml.sax.SAXException;
 public final class SkippedTests {
     /** Deep enough for {@code tests/compatibility/spring-boot/boot-3/target/surefire-reports/TEST-*.xml}. */
     private static final int DEPTH_MAX = 7;
+
+    private static final int NAMES_MAX = 3;
 
     private SkippedTests() {}
 
@@ -58,9 +59,14 @@ public final class SkippedTests {
             }
         }
         List<String> lines = new ArrayList<>();
-        classesByReason.forEach((reason, classes) ->
-                lines.add(classes.size() + " in " + String.join(", ", new TreeSet<>(classes)) + ": " + reason));
+        classesByReason.forEach(
+                (reason, classes) -> lines.add(reason + ": " + classes.size() + " in " + names(classes)));
         return lines;
+    }
+
+    private static String names(List<String> classes) {
+        List<String> names = classes.stream().distinct().sorted().toList();
+        return names.size() <= NAMES_MAX ? String.join(", ", names) : names.size() + " classes";
     }
 
     private static NodeList skippedIn(Path report) throws IOException {
@@ -78,9 +84,9 @@ public final class SkippedTests {
     private static String reason(Element skip) {
         String text = skip.hasAttribute("message") ? skip.getAttribute("message") : skip.getTextContent();
         return text.strip()
+                .replaceFirst("^([\\w.]+Exception:\\s+)?(Assumption failed: )?", "")
                 .lines()
                 .findFirst()
-                .orElse("no reason given")
-                .replaceFirst("^([\\w.]+Exception: )?(Assumption failed: )?", "");
+                .orElse("no reason given");
     }
 }

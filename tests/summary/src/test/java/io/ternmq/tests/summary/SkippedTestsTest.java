@@ -17,6 +17,13 @@ class SkippedTestsTest {
               <testcase classname="io.ternmq.ProxyTest"><skipped><![CDATA[org.opentest4j.TestAbortedException: Assumption failed: nginx is not installed
                 at io.ternmq.ProxyTest.start]]></skipped></testcase>
               <testcase classname="io.ternmq.EventsTest"><skipped message="nginx is not installed"/></testcase>
+              <testcase classname="io.ternmq.NodeTest"><skipped>org.opentest4j.TestAbortedException:
+            needs Node.js
+            Cannot run program</skipped></testcase>
+              <testcase classname="io.ternmq.CopyTest"><skipped message="no MySQL"/></testcase>
+              <testcase classname="io.ternmq.FilterTest"><skipped message="no MySQL"/></testcase>
+              <testcase classname="io.ternmq.RetryTest"><skipped message="no MySQL"/></testcase>
+              <testcase classname="io.ternmq.SchemaTest"><skipped message="no MySQL"/></testcase>
             </testsuite>
             """;
 
@@ -27,6 +34,9 @@ class SkippedTestsTest {
         Files.setLastModifiedTime(Files.writeString(reports.resolve("TEST-stale.xml"), REPORT), FileTime.fromMillis(0));
 
         assertThat(SkippedTests.describe(checkout, Instant.ofEpochSecond(1)))
-                .containsExactly("2 in EventsTest, ProxyTest: nginx is not installed");
+                .containsExactly(
+                        "needs Node.js: 1 in NodeTest",
+                        "nginx is not installed: 2 in EventsTest, ProxyTest",
+                        "no MySQL: 4 in 4 classes");
     }
 }
