@@ -2,6 +2,7 @@ package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -46,19 +47,23 @@ class ReleasedDataTest {
     @ValueSource(strings = {"83decbb4-server", "83decbb4-cluster"})
     void opensWhole(String fixture, @TempDir Path directory) throws Exception {
         List<String> recorded = Files.readAllLines(ReleasedServer.FIXTURES.resolve(fixture + ".txt"));
+        boolean hasMosquitto = ReleasedServer.isMosquittoInstalled();
         try (ReleasedServer server = new ReleasedServer(fixture, directory)) {
             server.logIn();
             responsesAreAsRecorded(server, recorded);
             groupsResumeAtTheirOffsets(server);
             orderingKeysKeepTheirPartition(server);
             secretsAndGrantsApply();
-            mqttSessionsAndRetainedMessagesSurvive(server);
+            if (hasMosquitto) {
+                mqttSessionsAndRetainedMessagesSurvive(server);
+            }
             metricsKeepTheirNamesAndLabels(server, recorded);
             pendingMessagesCanBeDelivered(server);
         } catch (AssertionError failure) {
             softly.collectAssertionError(failure);
         }
         softly.assertAll();
+        assumeTrue(hasMosquitto, "mosquitto_sub is not installed");
     }
 
     private void responsesAreAsRecorded(ReleasedServer server, List<String> recorded) throws Exception {

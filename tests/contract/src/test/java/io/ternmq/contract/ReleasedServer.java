@@ -3,6 +3,7 @@ package io.ternmq.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
@@ -84,6 +86,11 @@ final class ReleasedServer implements AutoCloseable {
 
     String runTern(String arguments) throws IOException, InterruptedException {
         return run(tern(arguments));
+    }
+
+    static boolean isMosquittoInstalled() {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .anyMatch(entry -> Files.isExecutable(Path.of(entry, "mosquitto_sub")));
     }
 
     String runMosquittoSub(String arguments) throws IOException, InterruptedException {

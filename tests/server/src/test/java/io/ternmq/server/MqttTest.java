@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,11 @@ class MqttTest {
 
     private final List<Process> processes = new ArrayList<>();
     private int files;
+
+    @BeforeAll
+    static void needsMosquitto() {
+        Programs.assumeInstalled("mosquitto_pub");
+    }
 
     @AfterEach
     void end() {
@@ -187,7 +193,7 @@ class MqttTest {
     }
 
     @Test
-    void whoMayNotIsTold() throws Exception {
+    void rejectsMissingAndWrongCredentials() throws Exception {
         try (var fixture = ServerFixture.start(folder.resolve("data"), "access=required")) {
             String port = fixture.server().mqttPorts().get(0).toString();
             assertThat(run("mosquitto_pub", "-p", port, "-t", "a/b", "-m", "x", "-q", "1"))

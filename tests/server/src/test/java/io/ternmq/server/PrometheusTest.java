@@ -28,7 +28,7 @@ class PrometheusTest {
 
     @Test
     void promtoolObjectsToNothingButTheMillisecondsOfRocketMQ() throws IOException, InterruptedException {
-        assumeTrue(Files.exists(PROMTOOL), "promtool is not installed: the metrics were not checked");
+        assumeTrue(Files.exists(PROMTOOL), "promtool is not installed");
         try (var fixture = ServerFixture.start(folder.resolve("data"))) {
             send(fixture.server().httpPorts().get(0), "/api/v1/topics/orders/messages", "hello");
             Path metrics = folder.resolve("metrics");
@@ -47,7 +47,7 @@ class PrometheusTest {
 
     @Test
     void prometheusScrapesWhatWasSent() throws IOException, InterruptedException {
-        assumeTrue(Files.exists(PROMETHEUS), "Prometheus is not installed: nothing was scraped");
+        assumeTrue(Files.exists(PROMETHEUS), "Prometheus is not installed");
         try (var fixture = ServerFixture.start(folder.resolve("data"))) {
             int port = fixture.server().httpPorts().get(0);
             send(port, "/api/v1/topics/orders/messages", "hello");

@@ -41,7 +41,7 @@ class ReverseProxyTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(Files.exists(NGINX), "nginx is not installed: reverse proxies were not checked");
+        assumeTrue(Files.exists(NGINX), "nginx is not installed");
         Programs.assumeInstalled("curl");
         Programs.assumeInstalled("openssl");
         fixture = ServerFixture.start(folder.resolve("data"), "http.trusted-proxies=127.0.0.1");

@@ -58,6 +58,9 @@ class AppendCallTest {
         if (channel != null) {
             channel.shutdownNow();
         }
+        if (server == null) { // the test was skipped
+            return;
+        }
         assertThat(server.shutdownNow().awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .as("append connections end with the server")
                 .isTrue();

@@ -15,7 +15,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +30,7 @@ class NotesTest {
 
     private static final int PARTS = 8;
 
+    @AutoClose
     private static Connection connection;
 
     @BeforeAll
@@ -37,11 +38,6 @@ class NotesTest {
         DatabaseServer server = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
         TernMQ.at(server.url()).set("prefix", PREFIX).open().close();
         connection = server.connect();
-    }
-
-    @AfterAll
-    static void disconnect() throws SQLException {
-        connection.close();
     }
 
     @Test

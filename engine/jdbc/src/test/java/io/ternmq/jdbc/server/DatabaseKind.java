@@ -62,9 +62,7 @@ public enum DatabaseKind {
         return folder().orElseThrow(() -> {
             String missing = this + " is not on this machine (expected: " + origin + ")";
             boolean isNeeded = "true".equals(System.getenv(CI)) && this != MYSQL;
-            return isNeeded
-                    ? new IllegalStateException(missing)
-                    : new TestAbortedException(missing + ": its tests are left out");
+            return isNeeded ? new IllegalStateException(missing) : new TestAbortedException(missing);
         });
     }
 

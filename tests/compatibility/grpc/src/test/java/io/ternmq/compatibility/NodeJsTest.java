@@ -40,7 +40,7 @@ class NodeJsTest {
 
     private static void need(Ended command, String needed) {
         if (command.status() != 0) {
-            String reason = "The Node.js client is not checked, which needs " + needed + ":\n" + command.output();
+            String reason = "needs " + needed + "\n" + command.output();
             System.err.println(reason);
             Assumptions.abort(reason);
         }

@@ -1,7 +1,7 @@
 package io.ternmq.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +18,7 @@ class ConsoleOnEveryQueueTest {
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "EMBEDDED"})
     void everyPageOfTheMenuWorks(Console.Setup setup, @TempDir Path folder) throws Exception {
-        assumeThat(Browser.program())
-                .as("no Chromium on PATH or in " + Browser.SETTING)
-                .isPresent();
+        assumeTrue(Browser.program().isPresent(), "no Chromium on PATH or in " + Browser.SETTING);
         try (Browser browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));
                 Console console = Console.start(setup, folder.resolve("data"));
                 Shop shop = new Shop(console)) {

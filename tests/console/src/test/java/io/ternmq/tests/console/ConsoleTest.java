@@ -1,8 +1,8 @@
 package io.ternmq.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ternmq.Message;
@@ -64,9 +64,7 @@ class ConsoleTest {
     @BeforeAll
     void open(@TempDir Path temporary) throws IOException, InterruptedException {
         folder = temporary;
-        assumeThat(Browser.program())
-                .as("the console is not checked: no Chromium on PATH or in " + Browser.SETTING)
-                .isPresent();
+        assumeTrue(Browser.program().isPresent(), "no Chromium on PATH or in " + Browser.SETTING);
         browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));
         console = Console.start(setup(), folder.resolve("data"));
         shop = new Shop(console);

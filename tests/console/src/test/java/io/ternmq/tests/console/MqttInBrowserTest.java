@@ -59,8 +59,7 @@ final class MqttInBrowserTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(
-                Browser.program().isPresent(), "MQTT.js is not checked: no Chromium on PATH or in " + Browser.SETTING);
+        assumeTrue(Browser.program().isPresent(), "no Chromium on PATH or in " + Browser.SETTING);
         Path archive = Path.of("target", "mqtt-" + VERSION + ".tgz").toAbsolutePath();
         assumeTrue(
                 Files.exists(archive)
@@ -195,7 +194,7 @@ final class MqttInBrowserTest {
     /** The page has the proxy's origin, which is not listed. */
     @Test
     void theDocumentedNginxRecipePassesWebSockets() throws Exception {
-        assumeTrue(Files.exists(NGINX), "nginx is not installed: MQTT behind a reverse proxy was not checked");
+        assumeTrue(Files.exists(NGINX), "nginx is not installed");
         Matcher recipe = Pattern.compile("```nginx\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("..", "..", "docs", "http.md")));
         assertThat(recipe.find()).isTrue();

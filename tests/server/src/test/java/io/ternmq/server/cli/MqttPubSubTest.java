@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.server.Programs;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.tls.PemFiles;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ final class MqttPubSubTest {
         "e, 1, https://HTTP --trust PEM"
     })
     void bothCommandsExchangeMessagesWithMosquitto(String name, int qos, String connect) throws Exception {
+        Programs.assumeInstalled("mosquitto_pub");
         String options = " --qos " + qos + " --connect " + connect;
         run("pub home/" + name + "/lamp --body on --retain --property room=hall" + options);
         assertThat(mosquitto(

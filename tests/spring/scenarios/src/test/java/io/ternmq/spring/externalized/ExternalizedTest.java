@@ -10,6 +10,7 @@ import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,12 +37,19 @@ class ExternalizedTest {
     @Externalized("#{'region-' + id()}")
     public record Routed(String id) {}
 
+    private static DatabaseServer database;
+
+    /** Runs outside the assertions, which would turn a missing PostgreSQL from a skip into a failure. */
+    @BeforeAll
+    static void startDatabase() {
+        database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
+    }
+
     private static ConfigurableApplicationContext start(String setting) {
         return SpringApplication.run(
                 Application.class,
                 "--spring.main.web-application-type=none",
-                "--spring.datasource.url="
-                        + DatabaseServer.shared(DatabaseKind.POSTGRESQL).url(),
+                "--spring.datasource.url=" + database.url(),
                 "--spring.modulith.events.jdbc.schema-initialization.enabled=true",
                 "--ternmq.address=mem:",
                 "--" + setting);

@@ -12,6 +12,7 @@ import io.ternmq.spring.TernTemplate;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -100,9 +101,17 @@ class TransactionTest {
         }
     }
 
+    private static DatabaseServer database;
+
+    /** Runs outside Spring's startup, which would turn a missing PostgreSQL from a skip into a failure. */
+    @BeforeAll
+    static void startDatabase() {
+        database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
+    }
+
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry properties) {
-        properties.add("spring.datasource.url", DatabaseServer.shared(DatabaseKind.POSTGRESQL)::url);
+        properties.add("spring.datasource.url", database::url);
     }
 
     @Autowired
