@@ -79,7 +79,7 @@ public final class SettlementService {
 
     /** Collects the results of a batch on the client's event loop. */
     private static final class BatchResults {
-        private final @Nullable Settlement.Result[] settled;
+        private final Settlement.@Nullable Result[] settled;
         private final Callback<List<Settlement.Result>> callback;
         private int remaining;
 
