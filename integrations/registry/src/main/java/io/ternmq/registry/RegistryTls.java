@@ -2,7 +2,6 @@ package io.ternmq.registry;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +18,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -158,9 +156,12 @@ record RegistryTls(
 
     private static Collection<? extends Certificate> certificates(Path file)
             throws GeneralSecurityException, IOException {
-        try (InputStream bytes = certificateBlocks(file)) {
-            Collection<? extends Certificate> found =
-                    CertificateFactory.getInstance("X.509").generateCertificates(bytes);
+        try {
+            List<Certificate> found = new ArrayList<>();
+            for (byte[] block : certificateBlocks(file)) {
+                found.addAll(
+                        CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(block)));
+            }
             if (found.isEmpty()) {
                 throw new IOException(file + " has no certificate");
             }
@@ -171,17 +172,17 @@ record RegistryTls(
     }
 
     /**
-     * Returns only the file's certificate blocks, skipping other content such as a private key or a byte order mark.
+     * Returns the file's certificate blocks, skipping other content such as a private key or a byte order mark. Each is
+     * parsed separately, because newer JDKs ignore a malformed block that follows a valid one.
      */
-    private static InputStream certificateBlocks(Path file) throws IOException {
-        String blocks = CERTIFICATE
+    private static List<byte[]> certificateBlocks(Path file) throws IOException {
+        List<byte[]> blocks = CERTIFICATE
                 .matcher(ascii(file))
                 .results()
-                .map(MatchResult::group)
-                .collect(Collectors.joining("\n"));
-        return blocks.isEmpty()
-                ? Files.newInputStream(file)
-                : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
+                .map(block -> block.group().getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+        // A file without PEM blocks may be in DER or PKCS#7 format.
+        return blocks.isEmpty() ? List.of(Files.readAllBytes(file)) : blocks;
     }
 
     /**

@@ -79,6 +79,7 @@ class RegistryTlsTest {
                 write("empty.crt", ""),
                 write("text.crt", "not a certificate\n"),
                 write("truncated.crt", truncated),
+                write("truncated-chain.crt", pem("CERTIFICATE", certificate.getEncoded()) + truncated),
                 keyFile,
                 folder.resolve("missing.crt").toString())) {
             assertRejected(file, "", "", "registry.tls-", file);

@@ -2,7 +2,6 @@ package io.ternmq.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +16,8 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * A certificate chain and its private key, read from PEM files.
@@ -58,10 +55,12 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     /** Returns the certificates in the file, at least one. */
     static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
-        try (InputStream in = certificateBlocks(file)) {
-            CertificateFactory.getInstance("X.509")
-                    .generateCertificates(in)
-                    .forEach(certificate -> found.add((X509Certificate) certificate));
+        try {
+            for (byte[] block : certificateBlocks(file)) {
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(block))
+                        .forEach(certificate -> found.add((X509Certificate) certificate));
+            }
         } catch (CertificateException malformed) {
             throw new CertificateException(
                     "no valid certificate in " + file + ": " + malformed.getMessage(), malformed);
@@ -73,17 +72,17 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Returns only the file's certificate blocks, skipping other content such as a private key or a byte order mark.
+     * Returns the file's certificate blocks, skipping other content such as a private key or a byte order mark. Each is
+     * parsed separately, because newer JDKs ignore a malformed block that follows a valid one.
      */
-    private static InputStream certificateBlocks(Path file) throws IOException {
-        String blocks = CERTIFICATE
+    private static List<byte[]> certificateBlocks(Path file) throws IOException {
+        List<byte[]> blocks = CERTIFICATE
                 .matcher(ascii(file))
                 .results()
-                .map(MatchResult::group)
-                .collect(Collectors.joining("\n"));
-        return blocks.isEmpty() // A file without PEM blocks may be in DER or PKCS#7 format.
-                ? Files.newInputStream(file)
-                : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
+                .map(block -> block.group().getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+        // A file without PEM blocks may be in DER or PKCS#7 format.
+        return blocks.isEmpty() ? List.of(Files.readAllBytes(file)) : blocks;
     }
 
     /**
