@@ -31,6 +31,6 @@ class MissingLeaderTest {
                 .singleElement()
                 .asString()
                 .startsWith("127.0.0.1:" + port + " does not respond: ")
-                .contains("refused");
+                .contains("ConnectException");
     }
 }

@@ -37,14 +37,12 @@ class HandlerThreadsTest {
 
     private static HandlerThreads threadsOfASystemThatGives(int count) {
         AtomicInteger left = new AtomicInteger(count);
-        return new HandlerThreads(16, task -> new Thread(task) {
-            @Override
-            public synchronized void start() {
-                if (left.getAndDecrement() <= 0) {
-                    throw new OutOfMemoryError("unable to create native thread");
-                }
-                super.start();
+        // Fails in the factory, because the pools of newer JDKs do not call an overridden Thread.start().
+        return new HandlerThreads(16, task -> {
+            if (left.getAndDecrement() <= 0) {
+                throw new OutOfMemoryError("unable to create native thread");
             }
+            return new Thread(task);
         });
     }
 
