@@ -13,8 +13,6 @@
   <description>Load generators and comparisons.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.test.skip>${quick}</maven.test.skip>
     <!-- The official client is measured with the Netty it was released with, not with ours. -->
     <netty.version>4.1.130.Final</netty.version>

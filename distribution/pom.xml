@@ -18,8 +18,6 @@
     <packages.name>ternmq-${project.version}</packages.name>
     <packages.test.phase>integration-test</packages.test.phase>
     <deb.maintainer>TernMQ maintainers &lt;maintainers@ternmq.invalid&gt;</deb.maintainer>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.test.skip>${quick}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

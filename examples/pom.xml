@@ -13,8 +13,6 @@
   <description>What applications do, to be run and to be copied. The README shows these files' lines, which a test checks.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.test.skip>${quick}</maven.test.skip>
   </properties>
 

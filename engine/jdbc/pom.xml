@@ -14,8 +14,6 @@
   <description>The queue in the database that a team has: PostgreSQL, MariaDB or MySQL.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <!-- Compiled even then: other modules use the fixtures. -->
     <skipTests>${quick}</skipTests>
   </properties>

@@ -13,11 +13,6 @@
   <name>TernMQ registry</name>
   <description>Registers servers in Consul, etcd, ZooKeeper or Nacos, finds them there, and reads their settings.</description>
 
-  <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -14,8 +14,6 @@
   <description>A browser does on each page what people do there, with clients at work. Tests only.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.test.skip>${quick}</maven.test.skip>
     <axe.version>4.6.3</axe.version>
     <!-- Nobody depends on tests. -->

@@ -14,8 +14,6 @@
   <description>What the server and its commands do, and the rules for all code. Apart from the server, so that other tests need not wait. Tests only.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.test.skip>${quick}</maven.test.skip>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>

@@ -19,8 +19,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Many processes on a busy machine: what fails once is tried again, and listed under "Flakes". -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <jvm.coverage></jvm.coverage>
     <jvm.pages></jvm.pages>
     <jvm.tmpdir></jvm.tmpdir>
