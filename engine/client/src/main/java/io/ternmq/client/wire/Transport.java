@@ -23,10 +23,14 @@ record Transport(EventLoopGroup group, Class<? extends Channel> channelType, Byt
     @SuppressWarnings("deprecation")
     static Transport open(int threads) {
         ThreadFactory factory = new DefaultThreadFactory("tern-client", true);
-        boolean epoll = NativeAccess.isQuiet() && Epoll.isAvailable();
+        // No conditional expression: newer compilers would record the groups' common superclass, which Netty 4.1 lacks.
+        if (NativeAccess.isQuiet() && Epoll.isAvailable()) {
+            return new Transport(
+                    new EpollEventLoopGroup(threads, factory),
+                    EpollSocketChannel.class,
+                    PooledByteBufAllocator.DEFAULT);
+        }
         return new Transport(
-                epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory),
-                epoll ? EpollSocketChannel.class : NioSocketChannel.class,
-                PooledByteBufAllocator.DEFAULT);
+                new NioEventLoopGroup(threads, factory), NioSocketChannel.class, PooledByteBufAllocator.DEFAULT);
     }
 }
