@@ -92,8 +92,8 @@ class PlainApplicationTest {
         }
         """;
 
-    /** So many classes and lambdas of the project's an empty queue may need to open. Fewer are better: each costs a third of a millisecond. */
-    private static final int OPENING_CLASSES_MAX = 530;
+    /** Classes and lambdas loaded to open an empty queue, at a third of a millisecond each. Depends on the compiler. */
+    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 530 : 560;
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();

@@ -303,7 +303,7 @@ class ProgramTest {
     private String err() throws IOException {
         return Files.readString(folder.resolve("err"))
                 .lines()
-                .filter(line -> !line.startsWith("WARNING: "))
+                .filter(line -> !line.startsWith("WARNING: ") && !line.isEmpty()) // of newer JVMs
                 .map(line -> line + "\n")
                 .reduce("", String::concat);
     }
