@@ -104,7 +104,7 @@ public final class CliConnection implements AutoCloseable {
                 (int) options.timeoutMs(),
                 defaults.backOffMsMin(),
                 defaults.backOffMsMax());
-        return new ConnectionSettings(IO_THREADS, limits, options.credentials(), options.tls());
+        return new ConnectionSettings(IO_THREADS, limits, options.credentials(), options.tls(), options.timeout());
     }
 
     public Options options() {

@@ -1,6 +1,7 @@
 package io.ternmq.client;
 
 import io.ternmq.client.wire.ConnectionLimits;
+import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.engine.Quantities;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,7 +44,8 @@ record ClientSettings(
         SettingsReader reader = new SettingsReader(settings);
         ConnectionLimits defaults = ConnectionLimits.DEFAULT;
         ClientSettings read = new ClientSettings(
-                Duration.ofMillis(reader.milliseconds(REQUEST_TIMEOUT, 3_000, TIMEOUT_MS_MAX)),
+                Duration.ofMillis(reader.milliseconds(
+                        REQUEST_TIMEOUT, ConnectionSettings.REQUEST_TIMEOUT_DEFAULT.toMillis(), TIMEOUT_MS_MAX)),
                 (int) reader.number(COMPRESSION_THRESHOLD, COMPRESSION_THRESHOLD_DEFAULT, Integer.MAX_VALUE),
                 reader.text(PRODUCER_GROUP, "TERN_PRODUCER"),
                 (int) reader.number(

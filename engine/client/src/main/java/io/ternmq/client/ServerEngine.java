@@ -111,7 +111,12 @@ final class ServerEngine implements Engine {
                 .map(OpenOptions.TransactionParticipant::producerGroup)
                 .orElse(settings.producerGroup());
         this.connections = new Connections(
-                new ConnectionSettings(settings.ioThreads(), settings.limits(), options.credentials(), options.tls()),
+                new ConnectionSettings(
+                        settings.ioThreads(),
+                        settings.limits(),
+                        options.credentials(),
+                        options.tls(),
+                        settings.requestTimeout()),
                 nanoClock);
         this.serverList = nameServers;
         NameServers names = new NameServers(connections, nameServers);

@@ -64,6 +64,10 @@ final class ConnectionContext {
         return settings.limits();
     }
 
+    long requestTimeoutMs() {
+        return settings.requestTimeout().toMillis();
+    }
+
     ByteBufAllocator allocator() {
         return transport.allocator();
     }

@@ -18,19 +18,29 @@ final class KeepAlive {
     static final long LONG_POLL_IDLE_MS_MAX = 5_000;
 
     /**
-     * The ping timeout. It can be short because the server responds to a ping directly on its event loop, where load or
+     * The minimum ping timeout. It can be short because the server responds to a ping directly on its event loop, where
      * a slow disk causes no delay.
      */
-    static final long PING_TIMEOUT_MS = 1_500;
+    static final long PING_TIMEOUT_MS_MIN = 1_500;
+
+    /** The part of the request timeout that is left for a retry on another server. */
+    private static final long RETRY_MS = 500;
 
     private static final byte[] NO_SUBSCRIPTION = "{}".getBytes(StandardCharsets.UTF_8);
 
     private final ServerConnection serverConnection;
+    private final long pingTimeoutMs;
     private long sinceMs;
     private boolean pingSent;
 
-    KeepAlive(ServerConnection serverConnection) {
+    /** @param requestTimeoutMs extends the ping timeout, because a paused server does not respond to pings either */
+    KeepAlive(ServerConnection serverConnection, long requestTimeoutMs) {
         this.serverConnection = serverConnection;
+        this.pingTimeoutMs = Math.max(PING_TIMEOUT_MS_MIN, requestTimeoutMs - IDLE_MS_MAX - RETRY_MS);
+    }
+
+    long idleMs(long nowMs) {
+        return nowMs - sinceMs;
     }
 
     /** Restarts the idle timer, after a read or when the first request goes in flight. */
@@ -44,10 +54,10 @@ final class KeepAlive {
      * ping times out with nothing received, the connection is closed. The same rule applies to every request.
      */
     void check(long nowMs, boolean onlyLongPolls) {
-        if (!pingSent && nowMs - sinceMs >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {
+        if (!pingSent && idleMs(nowMs) >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {
             pingSent = true;
             CompletableFuture<Integer> unused = new Call(
-                            RequestCode.CHECK_CLIENT_CONFIG, "ping the server", PING_TIMEOUT_MS)
+                            RequestCode.CHECK_CLIENT_CONFIG, "ping the server", pingTimeoutMs)
                     .body(NO_SUBSCRIPTION)
                     .to(serverConnection, RemotingFrame::code);
         }

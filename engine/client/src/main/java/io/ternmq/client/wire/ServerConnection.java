@@ -58,14 +58,15 @@ public final class ServerConnection {
 
     private static final int BATCH_FLUSH_REQUESTS = 256;
     private static final int BATCH_FLUSH_BYTES = 64 * 1024;
-    private static final long TICK_MS = 20;
-    /** The connection is closed if it stays unwritable for this long. */
-    private static final long STALL_MS_MAX = 30_000;
+    static final long TICK_MS = 20;
+    /** The connection is closed if it stays unwritable for this long, or for the request timeout if that is longer. */
+    private static final long STALL_TIMEOUT_MS = 30_000;
 
     /** How long to wait for the server to close its side. */
     private static final long HALF_CLOSE_MS_MAX = 1_000;
 
     private static final long NOT_STALLED = -1;
+    private static final String CLOSED_BY_SERVER = "closed the connection";
 
     private final ConnectionContext context;
     private final HostPort address;
@@ -95,7 +96,8 @@ public final class ServerConnection {
     private @Nullable ScheduledFuture<?> ticking;
     private long reads;
     private long stalledSinceMs = NOT_STALLED;
-    private final KeepAlive keepAlive = new KeepAlive(this);
+    private final KeepAlive keepAlive;
+    private String closeReason = CLOSED_BY_SERVER;
     private volatile boolean unresponsive;
 
     private volatile boolean broken;
@@ -105,6 +107,7 @@ public final class ServerConnection {
         this.address = address;
         this.loop = loop;
         this.writer = new RequestWriter(context.allocator(), context.newSigner());
+        this.keepAlive = new KeepAlive(this, context.requestTimeoutMs());
     }
 
     public HostPort address() {
@@ -341,8 +344,9 @@ public final class ServerConnection {
         long nowMs = context.nowMs();
         inFlightRequests.expire(nowMs, this::expired);
         Channel open = channel;
-        if (open != null && stalledSinceMs != NOT_STALLED && nowMs - stalledSinceMs >= STALL_MS_MAX) {
-            closeUnresponsive(open);
+        long stalledMs = stalledSinceMs == NOT_STALLED ? 0 : nowMs - stalledSinceMs;
+        if (open != null && stalledMs >= Math.max(STALL_TIMEOUT_MS, context.requestTimeoutMs())) {
+            closeUnresponsive(open, "did not read for " + stalledMs + " ms");
         } else if (open != null && !inFlightRequests.isEmpty()) {
             keepAlive.check(nowMs, inFlightRequests.hasOnlyLongPolls());
         }
@@ -360,13 +364,14 @@ public final class ServerConnection {
         fail(late, WireErrors.noResponse(late, address, "did not respond within " + late.timeoutMs() + " ms", null));
         Channel open = channel;
         if (open != null && late.readsBefore() == reads) {
-            closeUnresponsive(open);
+            closeUnresponsive(open, "did not respond for " + keepAlive.idleMs(context.nowMs()) + " ms");
         }
     }
 
     /** Closes an unresponsive connection. TCP would take about 15 minutes to detect a dead host. */
-    private void closeUnresponsive(Channel open) {
-        LOG.debug("Closing the {}: the server is unresponsive", this);
+    private void closeUnresponsive(Channel open, String symptom) {
+        LOG.debug("Closing the {}: the server {}", this, symptom);
+        closeReason = symptom + ", so the client closed the connection";
         unresponsive = true;
         ChannelFuture unused = open.close();
     }
@@ -451,6 +456,7 @@ public final class ServerConnection {
     void connected(Channel open) {
         connecting = false;
         broken = false;
+        closeReason = CLOSED_BY_SERVER;
         backOffMs = 0;
         channel = open;
         if (!closed) {
@@ -473,8 +479,7 @@ public final class ServerConnection {
         dispatchResponses();
         writer.release();
         inFlightRequests.drainIf(
-                any -> true,
-                request -> fail(request, WireErrors.noResponse(request, address, "closed the connection", cause)));
+                any -> true, request -> fail(request, WireErrors.noResponse(request, address, closeReason, cause)));
         if (closed) {
             failOutbox(this::closedFailure);
             finishIfIdle();

@@ -15,6 +15,10 @@ import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerConnectionTest {
 
@@ -378,7 +384,7 @@ class ServerConnectionTest {
             awaitAsked(2);
             assertThat(message).isNotDone();
 
-            time.advance(KeepAlive.PING_TIMEOUT_MS);
+            time.advance(KeepAlive.PING_TIMEOUT_MS_MIN);
             assertThat(message).failsWithin(Duration.ofSeconds(25));
             assertThat(serverConnection.isUnresponsive()).isTrue();
 
@@ -386,6 +392,70 @@ class ServerConnectionTest {
             assertThat(ask(serverConnection, "again", TIMEOUT_MS).join()).isEqualTo("again");
             assertThat(serverConnection.isUnresponsive()).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1000, false, 2500",
+        "3000, false, 2500",
+        "3000, true, 6500",
+        "120000, false, 119500",
+        "120000, true, 123500"
+    })
+    void theRequestTimeoutSetsHowLongAServerMayStaySilent(long timeoutMs, boolean longPoll, long silenceMs) {
+        server.behave(asked -> null);
+        try (Connections turned = time.open(Duration.ofMillis(timeoutMs))) {
+            Call call = new Call(CODE, "ask", 600_000);
+            CompletableFuture<Void> response = (longPoll ? call.longPoll(1) : call).expect(turned.to(server.address()));
+            awaitAsked(1);
+            long idleMs = longPoll ? KeepAlive.LONG_POLL_IDLE_MS_MAX : KeepAlive.IDLE_MS_MAX;
+            time.advance(idleMs);
+            awaitAsked(2);
+            time.advance(silenceMs - idleMs - 1);
+            awaitTimeoutCheck(turned);
+            assertThat(response).isNotDone();
+
+            time.advance(1);
+            assertThat(response)
+                    .failsWithin(Duration.ofSeconds(25))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnavailableException.class)
+                    .withMessageEndingWith(
+                            "did not respond for " + silenceMs + " ms, so the client closed the connection");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3000, 30000", "120000, 120000"})
+    void theRequestTimeoutExtendsHowLongAServerMayStopReading(long timeoutMs, long stallMs) throws IOException {
+        try (var neverReads = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Connections turned = time.open(Duration.ofMillis(timeoutMs))) {
+            ServerConnection connection =
+                    turned.to(new HostPort(neverReads.getInetAddress().getHostAddress(), neverReads.getLocalPort()));
+            CompletableFuture<Void> response =
+                    new Call(CODE, "ask", 600_000).body(new byte[32 << 20]).expect(connection);
+            try (Socket accepted = neverReads.accept()) {
+                assertThat(accepted.getInputStream().read()).isNotNegative();
+                awaitTimeoutCheck(turned);
+                time.advance(stallMs - 1);
+                awaitTimeoutCheck(turned);
+                assertThat(response).isNotDone();
+
+                time.advance(1);
+                assertThat(response)
+                        .failsWithin(Duration.ofSeconds(25))
+                        .withThrowableThat()
+                        .withMessageEndingWith(
+                                "did not read for " + stallMs + " ms, so the client closed the connection");
+            }
+        }
+    }
+
+    /** The only event loop runs its timers in order, so a check precedes this task. */
+    private static void awaitTimeoutCheck(Connections turned) {
+        CompletableFuture<Void> ran = new CompletableFuture<>();
+        turned.schedule(Duration.ofMillis(2 * ServerConnection.TICK_MS), () -> ran.complete(null));
+        ran.join();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ternmq.client.wire;
 
 import io.ternmq.Tls;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,11 +20,23 @@ public final class TurnedConnections {
                 ConnectionLimits.DEFAULT.requestsMax(), ConnectionLimits.DEFAULT.requestBytesMax(), Optional.empty());
     }
 
+    Connections open(Duration requestTimeout) {
+        return open(
+                ConnectionLimits.DEFAULT.requestsMax(),
+                ConnectionLimits.DEFAULT.requestBytesMax(),
+                Optional.empty(),
+                requestTimeout);
+    }
+
     Connections open(int requestsMax, long requestBytesMax, Optional<Tls> tls) {
+        return open(requestsMax, requestBytesMax, tls, ConnectionSettings.REQUEST_TIMEOUT_DEFAULT);
+    }
+
+    private Connections open(int requestsMax, long requestBytesMax, Optional<Tls> tls, Duration requestTimeout) {
         // Netty measures the connect timeout in real time.
         var limits =
                 new ConnectionLimits(requestsMax, requestBytesMax, ConnectionLimits.DEFAULT.frames(), 60_000, 10, 100);
-        return new Connections(new ConnectionSettings(1, limits, Optional.empty(), tls), nowNs::get);
+        return new Connections(new ConnectionSettings(1, limits, Optional.empty(), tls, requestTimeout), nowNs::get);
     }
 
     public void advance(long ms) {
