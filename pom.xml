@@ -23,6 +23,7 @@
     <module>engine/runtime</module>
     <module>support/json</module>
     <module>core/protocol</module>
+    <module>core/pem</module>
     <module>integrations/registry</module>
     <module>engine/client</module>
     <module>core/log</module>
@@ -150,6 +151,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-pem</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -90,6 +90,11 @@
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-pem</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>

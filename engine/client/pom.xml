@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-pem</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-protocol</artifactId>
     </dependency>
     <dependency>

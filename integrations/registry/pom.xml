@@ -15,6 +15,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-pem</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -11,9 +11,13 @@
 
   <artifactId>ternmq-tls</artifactId>
   <name>TernMQ TLS</name>
-  <description>Who a server is to clients that encrypt, and TLS beside plain text on each port.</description>
+  <description>The server's certificate, and TLS beside plain text on each port.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-pem</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>

@@ -132,6 +132,8 @@ public final class ServerOptions {
     RestConnection http(String option, String url, Duration callTimeout) {
         try {
             return new RestConnection(url, token(), credentials(), tls(), callTimeout);
+        } catch (UsageException otherOption) {
+            throw otherOption;
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(option + ": " + invalid.getMessage());
         }
@@ -279,7 +281,7 @@ public final class ServerOptions {
         registry(context).forEach(queue::set);
         credentials().ifPresent(queue::credentials);
         tls().ifPresent(queue::tls);
-        return checked(queue::open);
+        return tls().isPresent() ? readingTlsFiles(queue::open) : checked(queue::open);
     }
 
     /**
@@ -383,7 +385,17 @@ public final class ServerOptions {
     }
 
     CliConnection open(CommandContext context) {
-        return new CliConnection(new CliConnection.Options(
-                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls()));
+        var options = new CliConnection.Options(
+                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+        return readingTlsFiles(() -> new CliConnection(options));
+    }
+
+    /** Keeps the client's error message, which names the invalid file or address. */
+    private static <T> T readingTlsFiles(Supplier<T> opening) {
+        try {
+            return opening.get();
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
     }
 }

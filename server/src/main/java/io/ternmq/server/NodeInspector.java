@@ -3,34 +3,27 @@ package io.ternmq.server;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.NodeReport.CertificateExpiry;
 import io.ternmq.cli.text.Redaction;
+import io.ternmq.pem.Pem;
 import io.ternmq.server.diagnostics.DiskProbe;
 import io.ternmq.server.diagnostics.JvmState;
 import io.ternmq.server.diagnostics.RecentLog;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /** Inspects this process and its machine for {@code tern doctor}. Thread-safe and blocking. */
 public final class NodeInspector {
-    private static final Pattern PEM_CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----");
 
     private final Supplier<ServerConfig> current;
     private final EpochClock clock;
@@ -71,23 +64,15 @@ public final class NodeInspector {
      */
     private static CertificateExpiry expiry(String setting, Path file) {
         try {
-            var factory = CertificateFactory.getInstance("X.509");
-            List<X509Certificate> certificates = new ArrayList<>();
-            Matcher blocks = PEM_CERTIFICATE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-            while (blocks.find()) {
-                var block = new ByteArrayInputStream(blocks.group().getBytes(StandardCharsets.ISO_8859_1));
-                certificates.add((X509Certificate) factory.generateCertificate(block));
-            }
             Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
-            X509Certificate decisive = certificates.stream()
-                    .min(setting.endsWith("authorities") ? byExpiry.reversed() : byExpiry)
-                    .orElseThrow(() -> new CertificateException("no PEM certificate"));
+            X509Certificate decisive = Collections.min(
+                    Pem.certificates(file), setting.endsWith("authorities") ? byExpiry.reversed() : byExpiry);
             return new CertificateExpiry(
                     setting,
                     decisive.getNotAfter().toInstant(),
                     decisive.getSubjectX500Principal().getName());
-        } catch (IOException | CertificateException unreadable) {
-            return new CertificateExpiry(setting, null, file + ": " + unreadable);
+        } catch (IOException | GeneralSecurityException unreadable) {
+            return new CertificateExpiry(setting, null, String.valueOf(unreadable.getMessage()));
         }
     }
 

@@ -99,6 +99,8 @@ class ArchitectureTest {
             .definedBy("io.ternmq.registry..")
             .layer("s3")
             .definedBy("io.ternmq.s3..")
+            .layer("pem")
+            .definedBy("io.ternmq.pem..")
             .layer("tls")
             .definedBy("io.ternmq.tls..")
             .layer("cluster")
@@ -128,7 +130,7 @@ class ArchitectureTest {
             .whereLayer("embedded")
             .mayOnlyAccessLayers("schedule", "node", "admin", "engine", "api", "broker", "log", "protocol")
             .whereLayer("client")
-            .mayOnlyAccessLayers("admin", "registry", "engine", "api", "protocol")
+            .mayOnlyAccessLayers("admin", "registry", "pem", "engine", "api", "protocol")
             .whereLayer("jdbc")
             .mayOnlyAccessLayers("schedule", "admin", "engine", "api", "protocol")
             .whereLayer("junit")
@@ -147,12 +149,14 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("schedule", "admin", "broker", "log", "protocol")
             .whereLayer("alert")
             .mayOnlyAccessLayers("node", "admin", "broker", "log", "protocol")
-            .whereLayer("registry")
+            .whereLayer("pem")
             .mayNotAccessAnyLayer()
+            .whereLayer("registry")
+            .mayOnlyAccessLayers("pem")
             .whereLayer("s3")
             .mayOnlyAccessLayers("node")
             .whereLayer("tls")
-            .mayNotAccessAnyLayer()
+            .mayOnlyAccessLayers("pem")
             .whereLayer("cluster")
             .mayOnlyAccessLayers("broker", "log", "protocol")
             .whereLayer("remoting")
@@ -169,7 +173,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers(
                     "http", "alert", "tls", "node", "admin", "embedded", "jdbc", "engine", "api", "protocol")
             .whereLayer("cli")
-            .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
+            .mayOnlyAccessLayers("admin", "pem", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")
             .mayOnlyAccessLayers(
                     "schedule",
@@ -177,6 +181,7 @@ class ArchitectureTest {
                     "node",
                     "admin",
                     "registry",
+                    "pem",
                     "tls",
                     "alert",
                     "client",

@@ -8,11 +8,12 @@ import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.admin.RemoteAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.pem.Pem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.CookieManager;
 import java.net.URI;
@@ -22,12 +23,8 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -82,20 +79,14 @@ public final class RestConnection {
 
     /** @throws IllegalArgumentException if the file holds no certificates in PEM */
     public static SSLContext trusting(Path pem) {
-        try (InputStream file = Files.newInputStream(pem)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-                trusted.setCertificateEntry("trusted-" + trusted.size(), certificate);
-            }
+        try {
             var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
+            trust.init(Pem.trustStore(pem));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (IOException | GeneralSecurityException invalid) {
-            throw new IllegalArgumentException("--trust " + pem + " (expected: certificates in PEM)", invalid);
+            throw new UsageException("--trust: " + invalid.getMessage() + " (expected: certificates in PEM)");
         }
     }
 

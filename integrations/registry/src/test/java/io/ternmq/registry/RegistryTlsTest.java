@@ -93,10 +93,11 @@ class RegistryTlsTest {
                 write("empty.key", ""),
                 write("pkcs1.key", pem("RSA PRIVATE KEY", key.getEncoded())),
                 write("encrypted.key", pem("ENCRYPTED PRIVATE KEY", key.getEncoded())),
-                write("truncated.key", "-----BEGIN PRIVATE KEY-----\nA"),
                 certificateFile)) {
             assertRejected(RegistryTls.JAVA, certificateFile, file, file + " has no private key in PKCS#8");
         }
+        String truncated = write("truncated.key", "-----BEGIN PRIVATE KEY-----\nA");
+        assertRejected(RegistryTls.JAVA, certificateFile, truncated, truncated + " is truncated");
     }
 
     @Test

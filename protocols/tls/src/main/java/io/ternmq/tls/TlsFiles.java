@@ -1,5 +1,7 @@
 package io.ternmq.tls;
 
+import io.ternmq.pem.Pem;
+import io.ternmq.pem.PemIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +24,9 @@ public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthori
     /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
     ServerIdentity read() {
         try {
-            IdentityFiles files = IdentityFiles.read(certificates, key);
+            PemIdentity files = PemIdentity.read(certificates, key);
             List<X509Certificate> authorities =
-                    clientAuthorities.isPresent() ? IdentityFiles.certificates(clientAuthorities.get()) : List.of();
+                    clientAuthorities.isPresent() ? Pem.certificates(clientAuthorities.get()) : List.of();
             return new ServerIdentity(files.chain(), files.key(), authorities);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IllegalArgumentException(

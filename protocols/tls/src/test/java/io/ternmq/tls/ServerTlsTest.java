@@ -89,7 +89,7 @@ class ServerTlsTest {
                 folder.resolve("other.key"), Files.readString(files.key()).replace("PRIVATE", "EC PRIVATE"));
 
         assertThatThrownBy(() -> new PemFiles(truncated, files.key()).tls(false))
-                .hasMessageContaining("no valid certificate in " + truncated);
+                .hasMessageContaining(truncated + " is truncated");
         assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false))
                 .hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
     }

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project>
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ternmq</groupId>
+    <artifactId>ternmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>ternmq-pem</artifactId>
+  <name>TernMQ PEM</name>
+  <description>Reads certificate and key files for servers and clients.</description>
+</project>
