@@ -10,7 +10,7 @@
 
   <artifactId>ternmq-api</artifactId>
   <name>TernMQ API</name>
-  <description>What users import: messages, producers, consumers, administration. No dependencies.</description>
+  <description>The Java API: messages, producers, consumers and administration. No dependencies.</description>
 
   <build>
     <plugins>

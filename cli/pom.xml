@@ -10,7 +10,7 @@
 
   <artifactId>ternmq-cli</artifactId>
   <name>TernMQ command line</name>
-  <description>The commands that are clients of a server or of a queue in a database.</description>
+  <description>The client commands, for servers and database queues.</description>
 
   <dependencies>
     <dependency>

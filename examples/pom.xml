@@ -10,7 +10,7 @@
 
   <artifactId>ternmq-examples</artifactId>
   <name>TernMQ examples</name>
-  <description>What applications do, to be run and to be copied. The README shows these files' lines, which a test checks.</description>
+  <description>Runnable examples. A test checks that the README quotes them correctly.</description>
 
   <properties>
     <maven.test.skip>${quick}</maven.test.skip>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-broker</artifactId>
   <name>TernMQ broker</name>
-  <description>What all ways in share: who is there, reading, pace, questions to producers. No network, no files.</description>
+  <description>One shard's services: client registry, reads, rate limits and transaction checks. No I/O.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-cluster</artifactId>
   <name>TernMQ cluster</name>
-  <description>A shard's log on several nodes: what a majority has is committed, and one node leads.</description>
+  <description>Raft replication of a shard's log.</description>
 
   <properties>
     <ratis.version>3.3.0</ratis.version>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-protocol</artifactId>
   <name>TernMQ protocol</name>
-  <description>The bytes everybody agrees on: record layout, remoting frames and headers.</description>
+  <description>Shared formats: message records, remoting frames and headers.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-client</artifactId>
   <name>TernMQ client</name>
-  <description>The engine over the network: RocketMQ's remoting protocol on Netty, against TernMQ or RocketMQ.</description>
+  <description>The client for TernMQ and RocketMQ servers, using RocketMQ's remoting protocol.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-jdbc</artifactId>
   <name>TernMQ JDBC</name>
-  <description>The queue in the database that a team has: PostgreSQL, MariaDB or MySQL.</description>
+  <description>The engine that stores a queue in PostgreSQL, MariaDB or MySQL.</description>
 
   <properties>
     <!-- Compiled even then: other modules use the fixtures. -->

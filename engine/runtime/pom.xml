@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-engine</artifactId>
   <name>TernMQ engine</name>
-  <description>What every engine under the API shares: partitions chosen, sends tried again, handlers run, leases renewed.</description>
+  <description>The API's implementation for all engines: partitioning, retries, handlers and lease renewal.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-alert</artifactId>
   <name>TernMQ alerts</name>
-  <description>Tells people by chat, e-mail and webhook when something is wrong.</description>
+  <description>Sends alerts by chat, e-mail and webhook.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-console</artifactId>
   <name>TernMQ console</name>
-  <description>The pages that browsers get, as files; they use the REST API.</description>
+  <description>The web console's static files.</description>
 
   <properties>
     <vue.version>3.5.26</vue.version>

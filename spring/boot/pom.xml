@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-spring-boot-starter</artifactId>
   <name>TernMQ Spring Boot starter</name>
-  <description>All that an application on Spring Boot 3.5 or 4 needs: every engine, listeners, a template, health, and settings by properties.</description>
+  <description>The starter for Spring Boot 3.5 and 4: all engines, listeners, a template and health checks.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-spring-cloud-stream-binder</artifactId>
   <name>TernMQ binder for Spring Cloud Stream</name>
-  <description>Functions of Spring Cloud Stream, bound to topics. In a module of its own, since a binder on the class path is one that an application has to choose from.</description>
+  <description>The Spring Cloud Stream binder. Separate from the starter, so that it cannot conflict with other binders.</description>
 
   <dependencies>
     <dependency>

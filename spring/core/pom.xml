@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-spring</artifactId>
   <name>TernMQ for Spring</name>
-  <description>Listener methods and sends that follow Spring's transactions, for Spring 6.2 and 7. With Spring Boot take ternmq-spring-boot-starter.</description>
+  <description>Listeners and transactional sends for Spring 6.2 and 7. With Spring Boot, use ternmq-spring-boot-starter.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-spring-boot-test</artifactId>
   <name>TernMQ Spring Boot tests</name>
-  <description>Gives the tests of Spring Boot applications queues in memory, a clock that they turn, and a way to wait for listeners.</description>
+  <description>Spring Boot test support: in-memory queues, a manual clock and waiting for listeners.</description>
 
   <dependencies>
     <dependency>

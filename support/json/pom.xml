@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-json</artifactId>
   <name>TernMQ JSON</name>
-  <description>Message bodies as JSON, by Jackson: found by being on the class path.</description>
+  <description>JSON message bodies with Jackson, enabled when on the class path.</description>
 
   <dependencies>
     <dependency>

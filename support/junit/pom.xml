@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-junit</artifactId>
   <name>TernMQ for JUnit</name>
-  <description>Gives a test a queue of its own, with a clock that the test turns.</description>
+  <description>A JUnit extension that gives each test a queue and a manual clock.</description>
 
   <properties>
     <!-- Its users' tests have none either. -->

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-console-test</artifactId>
   <name>TernMQ console in a browser</name>
-  <description>A browser does on each page what people do there, with clients at work. Tests only.</description>
+  <description>Browser tests of the console. Tests only.</description>
 
   <properties>
     <maven.test.skip>${quick}</maven.test.skip>

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-contract</artifactId>
   <name>TernMQ contract</name>
-  <description>What every engine under the API must do: one suite, run against each. Tests only.</description>
+  <description>The contract suite for all engines. Tests only.</description>
 
   <properties>
     <!-- Nobody depends on tests. -->

@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-server-tests</artifactId>
   <name>TernMQ server tests</name>
-  <description>What the server and its commands do, and the rules for all code. Apart from the server, so that other tests need not wait. Tests only.</description>
+  <description>Server, command-line and architecture tests, separate so that other modules need not wait. Tests only.</description>
 
   <properties>
     <maven.test.skip>${quick}</maven.test.skip>

@@ -13,7 +13,7 @@
   <artifactId>ternmq-example-worker</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>TernMQ example: worker</name>
-  <description>Packs what was ordered, in a process of its own.</description>
+  <description>Consumes orders in a separate process.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

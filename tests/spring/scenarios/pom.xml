@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-spring-scenarios</artifactId>
   <name>TernMQ Spring scenarios</name>
-  <description>Applications on Spring Boot and what they must do, compiled once. The modules beside it run them on each line of Spring Boot. Tests only.</description>
+  <description>Spring Boot scenarios, compiled once and run on Boot 3 and 4. Tests only.</description>
 
   <properties>
     <!-- Nobody depends on it but the tests beside it. -->
