@@ -18,6 +18,7 @@
   <!-- Arrows point only to modules above: a module may use what is listed before it, never what comes after. -->
   <modules>
     <module>bom</module>
+    <module>tests/fixtures</module>
     <module>api</module>
     <module>admin</module>
     <module>engine/runtime</module>
@@ -188,6 +189,12 @@
         <artifactId>ternmq-log</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-test-fixtures</artifactId>
+        <version>${project.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

@@ -98,6 +98,10 @@
           <artifactId>ternmq-jdbc</artifactId>
           <type>test-jar</type>
         </dependency>
+        <dependency>
+          <groupId>io.ternmq</groupId>
+          <artifactId>ternmq-test-fixtures</artifactId>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

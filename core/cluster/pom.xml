@@ -64,6 +64,10 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-shard</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -104,6 +104,10 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -31,5 +31,9 @@
       <artifactId>ternmq-embedded</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -57,6 +57,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>test</scope>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-tls</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

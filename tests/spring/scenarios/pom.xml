@@ -37,6 +37,10 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-core-test</artifactId>
       <version>${spring.version}</version>

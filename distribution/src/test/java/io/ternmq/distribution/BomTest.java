@@ -58,6 +58,7 @@ class BomTest {
                 all("mvn .*-pl (\\S+) -am install", read(page)).get(0).split(",", -1)) {
             addWithDependencies(module, artifacts, installed);
         }
+        installed.remove(artifacts.get("tests/fixtures")); // only the libraries' own tests need it
         assertThat(all(OWN_ARTIFACT, read("bom/pom.xml"))).containsExactlyInAnyOrderElementsOf(installed);
     }
 

@@ -5,17 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.bench.load.LoadCommand;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
+import io.ternmq.fixtures.FreePorts;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** The load generator on the official client, against the responder: neither is of use without the other. */
 class NullResponderTest {
-    private final int port = freePort();
+    private final int port = FreePorts.take();
 
     @Test
     void satisfiesTheOfficialProducerAndConsumer() throws Exception {
@@ -54,13 +53,5 @@ class NullResponderTest {
 
     private static PrintStream printer(ByteArrayOutputStream out) {
         return new PrintStream(out, true, StandardCharsets.UTF_8);
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -1,21 +1,19 @@
 package io.ternmq.s3;
 
-import java.io.File;
+import io.ternmq.fixtures.FreePorts;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A private SeaweedFS with its S3 gateway, on the loopback address. */
 final class SeaweedFs implements AutoCloseable {
     private static final List<String> PORTS = List.of("master", "volume", "filer", "s3");
 
     private final Process process;
-    private final int port;
+    private final int port = FreePorts.take();
 
     SeaweedFs(Path folder, String accessKey, String secretKey) throws IOException {
         Path config = Files.writeString(folder.resolve("s3.json"), """
@@ -37,16 +35,9 @@ final class SeaweedFs implements AutoCloseable {
                 "-s3.config=" + config,
                 "-s3.localSocket=" + folder.resolve("s3.sock"),
                 "-s3.port.iceberg=0"));
-        List<ServerSocket> free = new ArrayList<>();
         for (String part : PORTS) {
-            for (String suffix : List.of(".port.grpc=", ".port=")) {
-                free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-                command.add("-" + part + suffix + free.get(free.size() - 1).getLocalPort());
-            }
-        }
-        port = free.get(free.size() - 1).getLocalPort();
-        for (ServerSocket socket : free) {
-            socket.close();
+            command.add("-" + part + ".port.grpc=" + FreePorts.take());
+            command.add("-" + part + ".port=" + (part.equals("s3") ? port : FreePorts.take()));
         }
         process = new ProcessBuilder(command)
                 .directory(folder.toFile())
@@ -56,8 +47,7 @@ final class SeaweedFs implements AutoCloseable {
     }
 
     static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "weed")));
+        return SearchPath.find("weed").isPresent();
     }
 
     String origin() {

@@ -15,10 +15,10 @@ import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
+import io.ternmq.fixtures.SearchPath;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -75,11 +74,7 @@ class ConventionsTest {
 
     /** Starts a Mosquitto with the given lines of configuration, and returns its port. */
     private int mosquitto(String... lines) throws IOException {
-        Path program = Stream.of((System.getenv("PATH") + ":/usr/sbin").split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, "mosquitto"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
+        Path program = SearchPath.find("mosquitto").orElse(null);
         assumeTrue(program != null, "mosquitto is not installed");
         int port = FreePorts.take();
         Path configuration = Files.writeString(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.remoting.RemotingFrame;

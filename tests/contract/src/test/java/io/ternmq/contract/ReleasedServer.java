@@ -3,7 +3,7 @@ package io.ternmq.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.URI;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
@@ -89,8 +88,7 @@ final class ReleasedServer implements AutoCloseable {
     }
 
     static boolean isMosquittoInstalled() {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(entry -> Files.isExecutable(Path.of(entry, "mosquitto_sub")));
+        return SearchPath.find("mosquitto_sub").isPresent();
     }
 
     String runMosquittoSub(String arguments) throws IOException, InterruptedException {

@@ -2,7 +2,7 @@ package io.ternmq.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import org.agrona.concurrent.SystemEpochClock;

@@ -13,7 +13,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;

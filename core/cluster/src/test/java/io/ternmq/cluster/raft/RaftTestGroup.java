@@ -7,7 +7,7 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.storage.RaftStorageFiles;
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

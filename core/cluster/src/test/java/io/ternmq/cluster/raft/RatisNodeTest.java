@@ -8,7 +8,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.storage.VoteFile;
-import io.ternmq.log.FreePorts;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ternmq.jdbc.server;
 
-import java.io.File;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,11 +75,8 @@ public enum DatabaseKind {
         if (this == MYSQL) {
             return Stream.ofNullable(System.getenv("MYSQL_HOME")).map(home -> Path.of(home, "bin"));
         }
-        Stream<Path> path =
-                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)).map(Path::of);
-        Stream<Path> usual = Stream.of("/usr/sbin", "/usr/local/sbin", "/opt/homebrew/bin", "/usr/local/bin")
-                .map(Path::of);
-        return Stream.concat(debianPostgres(), Stream.concat(path, usual));
+        Stream<Path> homebrew = Stream.of("/opt/homebrew/bin", "/usr/local/bin").map(Path::of);
+        return Stream.concat(debianPostgres(), Stream.concat(SearchPath.directories(), homebrew));
     }
 
     /** Debian keeps each version's programs away from the path. */

@@ -1,9 +1,8 @@
 package io.ternmq.jdbc.server;
 
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +58,8 @@ public final class DatabaseServer implements AutoCloseable {
         this.programs = this.kind.programs();
         String name = "tern-" + kind.name().toLowerCase(Locale.ROOT);
         this.folder = disk == null ? Files.createTempDirectory(name) : Files.createTempDirectory(disk, name);
-        this.port = freePort();
-        this.clientPort = poolerPrograms == null ? port : freePortOtherThan(port);
+        this.port = FreePorts.take();
+        this.clientPort = poolerPrograms == null ? port : FreePorts.take();
         if (isRoot()) {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
             Files.setOwner(
@@ -91,11 +90,6 @@ public final class DatabaseServer implements AutoCloseable {
         Process started = begin(List.of(poolerPrograms.resolve("pgbouncer").toString(), settings.toString()));
         pooler = started;
         awaitAnswer(started, url());
-    }
-
-    private static int freePortOtherThan(int taken) throws IOException {
-        int free = freePort();
-        return free == taken ? freePortOtherThan(taken) : free;
     }
 
     /**
@@ -199,12 +193,6 @@ public final class DatabaseServer implements AutoCloseable {
 
     private static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private List<String> installation() {

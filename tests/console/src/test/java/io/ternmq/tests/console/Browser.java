@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Chromium without a window, steered by its DevTools protocol. Its pages may be used by several threads, each by one. */
 final class Browser implements AutoCloseable {
@@ -55,11 +55,7 @@ final class Browser implements AutoCloseable {
         if (named != null) {
             return Optional.of(Path.of(named));
         }
-        String[] folders = System.getenv().getOrDefault("PATH", "").split(java.io.File.pathSeparator, -1);
-        return NAMES.stream()
-                .flatMap(name -> Stream.of(folders).map(folder -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return NAMES.stream().flatMap(name -> SearchPath.find(name).stream()).findFirst();
     }
 
     /** @param profile an empty folder, which the browser fills */

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -198,10 +198,7 @@ final class MqttInBrowserTest {
         Matcher recipe = Pattern.compile("```nginx\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("..", "..", "docs", "http.md")));
         assertThat(recipe.find()).isTrue();
-        int port;
-        try (var free = new ServerSocket(0, 1, LOOPBACK)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.take();
         Files.writeString(folder.resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log error.log; events {}
                 http {

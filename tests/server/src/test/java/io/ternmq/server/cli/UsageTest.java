@@ -3,9 +3,8 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,10 +146,7 @@ class UsageTest {
     @ParameterizedTest
     @ValueSource(strings = {"topic list", "sub orders --group g", "pub orders --body x", "group list", "bench"})
     void saysWhereNobodyListens(String command) throws IOException {
-        int port;
-        try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = closed.getLocalPort();
-        }
+        int port = FreePorts.take();
         String[] arguments = (command + " --connect 127.0.0.1:" + port).split(" ");
         assertThat(tern.run(arguments)).isEqualTo(ExitStatus.FAILED);
         assertThat(tern.err()).contains("cannot connect to 127.0.0.1:" + port).doesNotContain("\tat ");

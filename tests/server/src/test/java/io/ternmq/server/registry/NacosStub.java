@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.tls.PemFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +55,7 @@ final class NacosStub implements RegistryFixture {
     private final Kind kind;
     private final @Nullable PemFiles pem;
     private final String namespace = "ternmq-" + UUID.randomUUID();
-    private final int port = RegistryProcess.freePort();
+    private final int port = FreePorts.take();
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     /** By namespace, group and service; then by address. */

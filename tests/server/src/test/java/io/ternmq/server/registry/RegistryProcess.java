@@ -3,12 +3,11 @@ package io.ternmq.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.Programs;
 import io.ternmq.tls.PemFiles;
-import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,23 +46,23 @@ final class RegistryProcess implements RegistryFixture {
     private final List<String> options = new ArrayList<>();
     private final Path folder;
     private final @Nullable PemFiles pem;
-    private final int port = freePort();
-    private final int otherPort = freePort();
-    private final int tlsPort = freePort();
+    private final int port = FreePorts.take();
+    private final int otherPort = FreePorts.take();
+    private final int tlsPort = FreePorts.take();
     private final HttpClient http = HttpClient.newHttpClient();
     private Process process;
     private int starts;
     private String credentials = "";
 
     /** @param pem Consul also requires this certificate of its clients, and ZooKeeper accepts it */
-    RegistryProcess(Kind kind, Path folder, @Nullable PemFiles pem) throws IOException {
+    RegistryProcess(Kind kind, Path folder, @Nullable PemFiles pem) {
         this.kind = kind;
         this.program = kind.name().toLowerCase(Locale.ROOT);
         this.folder = folder;
         this.pem = pem;
     }
 
-    private List<String> consul() throws IOException {
+    private List<String> consul() {
         List<String> command = new ArrayList<>(List.of(
                 Programs.assumeInstalled(program),
                 "agent",
@@ -71,7 +70,7 @@ final class RegistryProcess implements RegistryFixture {
                 "-bind=127.0.0.1",
                 "-http-port=" + port,
                 "-server-port=" + otherPort,
-                "-serf-lan-port=" + freePort(),
+                "-serf-lan-port=" + FreePorts.take(),
                 "-serf-wan-port=-1",
                 "-dns-port=-1",
                 "-grpc-port=-1",
@@ -154,12 +153,6 @@ final class RegistryProcess implements RegistryFixture {
         return send("POST", "/v3/auth/authenticate", ROOT).replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
     }
 
-    static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -167,16 +160,24 @@ final class RegistryProcess implements RegistryFixture {
     @Override
     public void startEmpty() throws IOException {
         Path data = folder.resolve(program + starts++);
+        Path log = Path.of(data + ".log");
         process = new ProcessBuilder(kind == Kind.CONSUL ? consul() : kind == Kind.ETCD ? etcd(data) : zooKeeper(data))
                 .redirectErrorStream(true)
-                .redirectOutput(new File(data + ".log"))
+                .redirectOutput(log.toFile())
                 .start();
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> switch (kind) {
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> !process.isAlive() || isReady());
+        assertThat(process.isAlive())
+                .as("%s is running: %s", program, new String(Files.readAllBytes(log), StandardCharsets.UTF_8))
+                .isTrue();
+    }
+
+    private boolean isReady() throws Exception {
+        return switch (kind) {
             case CONSUL -> get("/v1/status/leader").contains(":");
             case ETCD -> get("/health").contains("true");
             default ->
                 FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr").contains("Mode:");
-        });
+        };
     }
 
     @Override

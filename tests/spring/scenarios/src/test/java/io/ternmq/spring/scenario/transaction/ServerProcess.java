@@ -4,10 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Health;
 import io.ternmq.TernMQ;
+import io.ternmq.fixtures.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,10 +17,7 @@ record ServerProcess(Process process, String address) implements AutoCloseable {
     private static final Path TARGET = Path.of("../../../server/target");
 
     static ServerProcess start(Path directory) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.take();
         Path settings = Files.writeString(
                 directory.resolve("server.properties"),
                 "nameserver.port=%d%nbroker.port=0%ngrpc.port=0%nhttp.port=0%nmqtt.port=0%n".formatted(port));
