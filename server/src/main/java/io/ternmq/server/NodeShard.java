@@ -188,8 +188,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return startedNode().catalog();
     }
 
-    @Override
-    public long position() {
+    long position() {
         ClusterNode current = node;
         return current == null ? 0 : current.position();
     }

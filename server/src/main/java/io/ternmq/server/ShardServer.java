@@ -12,6 +12,7 @@ import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.remoting.RemotingSettings;
@@ -100,11 +101,7 @@ final class ShardServer implements AutoCloseable {
         local = runtime.node().lead(plan.number(), broker, identity);
         closers.push(local::close);
         closers.push(() -> adapters.resign(local));
-        initializeMetadata(
-                serverConfig,
-                local.service(AdminExecutor.class),
-                runtime.services().admin(),
-                cluster);
+        initializeMetadata(serverConfig, local.service(AdminExecutor.class), runtime, cluster);
         adapters.serve(local);
         closers.push(runtime.services().settings().subscribe(adapters::setLimits));
         sweep(); // Run once at startup, so that the JVM's class data sharing archive includes the lambdas of sweep().
@@ -128,12 +125,19 @@ final class ShardServer implements AutoCloseable {
      * definitions. On any other shard, starts copying the metadata from the metadata shard.
      */
     private static void initializeMetadata(
-            ServerConfig serverConfig, AdminExecutor adminExecutor, NodeAdmin admin, ClusterView cluster) {
+            ServerConfig serverConfig, AdminExecutor adminExecutor, NodeRuntime runtime, ClusterView cluster) {
         MetadataShardView first = cluster.first();
         if (first != null) {
-            adminExecutor.schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
+            adminExecutor.schedulePeriodic(
+                    MetadataReplicator.EVERY_MS, new MetadataReplicator(first, runtime.clock())::work);
             return;
         }
+        ShardRouter router = runtime.node().router();
+        if (router.count() > 1 || router.metadata().isReplicated()) { // a joining node learns the count late
+            adminExecutor.schedulePeriodic(
+                    MetadataReplicator.EVERY_MS, service -> service.tombstones().work());
+        }
+        NodeAdmin admin = runtime.services().admin();
 
         FirstAdministrator.createIfAbsent(
                 serverConfig.get(ServerSetting.ACCESS),

@@ -54,6 +54,7 @@ final class Batch implements Decision, StagedChanges.Target {
     private final ArrayDeque<Command> yielded = new ArrayDeque<>();
     private long nowMs;
     private long bytes;
+    private long lastRecordPosition;
     private @Nullable Command deciding;
     /**
      * True once the current command's {@code decide} method has returned. From then on, part of the batch may already
@@ -316,6 +317,7 @@ final class Batch implements Decision, StagedChanges.Target {
         record.encode(recordOutput.clear());
         long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());
         bytes += recordOutput.length();
+        lastRecordPosition = position;
         staged.add(record, position);
         if (record
                 instanceof
@@ -324,6 +326,11 @@ final class Batch implements Decision, StagedChanges.Target {
                     new TopicChange(put, state.topics().get(put.config().name())));
             state.apply(record, position);
         }
+    }
+
+    @Override
+    public long lastRecordPosition() {
+        return lastRecordPosition;
     }
 
     @Override

@@ -119,7 +119,7 @@ public final class ShardLog implements AutoCloseable {
     /** Publishes state changes to the catalog. A follower calls this between batches. */
     public void publish() {
         chargeState();
-        state.publish(catalog);
+        state.publish(catalog, log.committedPosition());
     }
 
     /**

@@ -461,7 +461,7 @@ final class ShardLoop {
         } else {
             committer.confirm(log);
         }
-        state.publish(catalog);
+        state.publish(catalog, log.committedPosition());
         notifyWatches();
         int arrived = mailbox.count();
         respond();

@@ -69,6 +69,12 @@ public final class AdminService {
         return new Groups(shard, shared.backlog, members());
     }
 
+    /** Returns the metadata shard's unfinished deletions. Requires the admin role. */
+    public Tombstones tombstones() {
+        shard.principal().requireAdmin();
+        return new Tombstones(shard);
+    }
+
     public Consumption consumption() {
         return new Consumption(readAccess());
     }

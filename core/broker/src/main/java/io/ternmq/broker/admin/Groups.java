@@ -12,6 +12,7 @@ import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
@@ -191,7 +192,10 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public boolean remove(String name, boolean withOffsets) {
-        return shard.changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
+        var tombstones = new Tombstones(shard);
+        return tombstones.areNeeded()
+                ? tombstones.delete(withOffsets ? Deletion.Kind.GROUP_WITH_OFFSETS : Deletion.Kind.GROUP, name)
+                : shard.changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
     private GroupView view(GroupConfig group, boolean withPartitions) {

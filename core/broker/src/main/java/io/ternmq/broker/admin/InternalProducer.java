@@ -80,7 +80,7 @@ public final class InternalProducer implements Client {
                 stored.completeExceptionally(new RejectedException(ErrorCode.STOPPED, detail));
             }
         });
-        return ShardAccess.await(stored);
+        return ShardAccess.awaitChange(stored);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ternmq.admin.KeyValueAdmin;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.command.StateCommands;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
  */
 public final class KeyValues implements KeyValueAdmin {
     /** The namespaces that clients may read but not write, because the broker parses their values at startup. */
-    private static final Set<String> READ_ONLY = Set.of("TERN_LANES", "TERN_QUEUE_LOCKS", "TERN_SHARDS", "TERN_TIME");
+    private static final Set<String> READ_ONLY =
+            Set.of("TERN_LANES", "TERN_QUEUE_LOCKS", Deletion.NAMESPACE, "TERN_TIME");
 
     private final ShardAccess shard;
 

@@ -130,6 +130,6 @@ public final class Members implements MemberAdmin {
         Callback<String> callback = Callback.of(stored::complete, stored::completeExceptionally);
         new Assignments(shard.broker(), rules)
                 .set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, callback);
-        ShardAccess.await(stored);
+        ShardAccess.awaitChange(stored);
     }
 }

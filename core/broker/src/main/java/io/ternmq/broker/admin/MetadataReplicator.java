@@ -1,129 +1,155 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.TopicAdmin;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Deletions;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.SettingPut;
-import java.util.Map;
-import java.util.function.BiConsumer;
-import org.slf4j.Logger;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates topics and groups, including their deletion, from the metadata shard to another shard. Topics that exist
- * only in the target shard are left alone. Not thread-safe.
+ * Applies the metadata shard's topics, groups and deletions to another shard. The shard's writer compares each change's
+ * {@linkplain MetadataVersions version} with those that it has applied, so a change may arrive late, twice or from a
+ * stale replica. Topics and groups that exist only in the target shard are left alone. Not thread-safe.
  */
 public final class MetadataReplicator {
     /** The polling interval. */
     public static final long EVERY_MS = 200;
 
-    private static final Logger LOG = LoggerFactory.getLogger(MetadataReplicator.class);
-    private static final String NAMESPACE = "TERN_SHARDS";
-    /**
-     * The setting that records the last replicated topic deletion, as its position in the metadata shard's log. A node
-     * must not replicate while its own replica of that log ends at or before this position.
-     */
-    private static final SettingKey TOPICS_DELETED = new SettingKey(NAMESPACE, "topics-deleted");
-
-    private static final SettingKey GROUPS_DELETED = new SettingKey(NAMESPACE, "groups-deleted");
-
     private final MetadataShardView metadataShard;
-    private long seenSourceVersion = -1;
-    private long seenTargetVersion = -1;
+    private final RateLimitedLog log;
+    private @Nullable Compared compared;
 
-    public MetadataReplicator(MetadataShardView metadataShard) {
+    /** The state of both catalogs. A catalog's counter restarts when its log is reopened. */
+    private record Compared(Catalog source, long sourceCounter, long targetCounter) {}
+
+    public MetadataReplicator(MetadataShardView metadataShard, EpochClock clock) {
         this.metadataShard = metadataShard;
+        this.log = new RateLimitedLog(LoggerFactory.getLogger(MetadataReplicator.class), clock);
     }
 
-    /** Replicates pending changes. */
+    /** Replicates pending changes from this node's view of the metadata shard. */
     public void work(AdminService admin) {
-        ShardAccess shard = admin.shard();
-        long position = metadataShard.position();
         Catalog source = metadataShard.catalog();
+        Catalog target = admin.shard().catalog();
+        // Read before the changes below. If anything changes, the next call compares again.
+        var current = new Compared(source, source.version(), target.version());
+        if (!current.equals(compared)
+                && attempt(
+                        "metadata", () -> apply(admin.shard(), MetadataSnapshot.of(source, target), this::attempt))) {
+            compared = current;
+        }
+    }
+
+    /** Applies a snapshot that another node has pushed, except for what is outdated. Throws the first rejection. */
+    public static void apply(AdminService admin, MetadataSnapshot snapshot) {
+        boolean unused = apply(admin.shard(), snapshot, (what, change) -> change.getAsBoolean());
+    }
+
+    /** Returns whether the shard now matches the snapshot. */
+    private static boolean apply(
+            ShardAccess shard, MetadataSnapshot snapshot, BiPredicate<String, BooleanSupplier> attempt) {
         Catalog target = shard.catalog();
-        long sourceVersion = source.version();
-        long targetVersion = target.version();
-        boolean isSeen = sourceVersion == seenSourceVersion && targetVersion == seenTargetVersion;
-        if (isSeen
-                || position
-                        <= Math.max(
-                                replicatedPosition(target, TOPICS_DELETED),
-                                replicatedPosition(target, GROUPS_DELETED))) {
+        delete(shard, snapshot.deletions());
+        if (!change(shard, snapshot, decision -> {})) {
+            return false;
+        }
+        boolean isComplete = true;
+        for (TopicConfig topic : snapshot.topics()) {
+            Topic known = target.topic(topic.name());
+            if (known == null || !known.config().equals(topic)) {
+                isComplete &= attempt.test(
+                        "topic " + topic.name(),
+                        () -> change(shard, snapshot, decision -> StateCommands.putTopic(decision, topic)));
+            }
+        }
+        for (GroupConfig group : snapshot.groups()) {
+            if (!group.equals(target.group(group.name()))) {
+                isComplete &= attempt.test(
+                        "group " + group.name(), () -> change(shard, snapshot, decision -> put(decision, group)));
+            }
+        }
+        return isComplete;
+    }
+
+    private static void put(Decision decision, GroupConfig group) {
+        TopicConfig retries = TopicTemplate.retryTopic(group);
+        StateCommands.putGroup(decision, group);
+        decision.ensureTopic(retries); // a group must not be refused for the limits on topics
+    }
+
+    /** Makes a change of the snapshot, unless the shard has applied a later version. Returns whether it did. */
+    private static boolean change(ShardAccess shard, MetadataSnapshot snapshot, Consumer<Decision> change) {
+        return shard.execute(outcome -> StateCommand.write(outcome, decision -> {
+            var settings = decision.state().settings();
+            if (snapshot.version() < new MetadataVersions(settings::get).snapshotMin()) {
+                return false;
+            }
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            settings.decidePut(MetadataVersions.SNAPSHOT, Long.toString(snapshot.version()))
+                    .ifPresent(decision::append);
+            change.accept(decision);
+            return true;
+        }));
+    }
+
+    private boolean attempt(String what, BooleanSupplier change) {
+        try {
+            return change.getAsBoolean();
+        } catch (RejectedException e) {
+            if (e.errorCode() == ErrorCode.STOPPED) {
+                throw e;
+            }
+            log.warn("rejected", "Cannot replicate the " + what + " from the metadata shard, retrying: " + e.detail());
+            return false;
+        }
+    }
+
+    private static void delete(ShardAccess shard, List<Deletion> deletions) {
+        for (Deletion deletion : deletions) {
+            if (!hasApplied(shard.catalog(), deletion)) {
+                shard.change(decision -> delete(decision, deletion));
+            }
+        }
+    }
+
+    private static void delete(Decision decision, Deletion deletion) {
+        if (new MetadataVersions(decision.state().settings()::get).hasApplied(deletion)) {
             return;
         }
-        delete(shard, TOPICS_DELETED, source.deletedTopics(), MetadataReplicator::deleteTopic);
-        delete(shard, GROUPS_DELETED, source.deletedGroups(), MetadataReplicator::deleteGroup);
-        source.topics().stream()
-                .filter(topic -> Topics.purpose(topic.name()) == TopicAdmin.Purpose.NORMAL)
-                .forEach(topic -> put(admin, topic));
-        source.groups().forEach(group -> put(admin, group));
-        // Save the versions from before the changes above. If anything changed, the next call compares again.
-        seenSourceVersion = sourceVersion;
-        seenTargetVersion = targetVersion;
+        decision.requireSpace(Decision.RECORDS_BYTES);
+        decision.append(
+                new SettingPut(MetadataVersions.deletedKey(deletion.kind()), Long.toString(deletion.version())));
+        if (deletion.kind() != Deletion.Kind.TOPIC) {
+            StateCommands.deleteGroup(decision, deletion.name(), deletion.kind() == Deletion.Kind.GROUP_WITH_OFFSETS);
+        } else if (Names.isShardedTopic(deletion.name())) {
+            StateCommands.deleteTopic(decision, deletion.name());
+        }
+    }
+
+    public static boolean hasApplied(Catalog target, Deletion deletion) {
+        return new MetadataVersions(target::setting).hasApplied(deletion);
     }
 
     /**
      * Returns whether the target has applied all topic deletions up to the given position in the metadata shard's log.
      */
     public static boolean hasDeletedTopicsTo(Catalog target, long position) {
-        return replicatedPosition(target, TOPICS_DELETED) >= position;
-    }
-
-    private static long replicatedPosition(Catalog target, SettingKey key) {
-        String marker = target.setting(key);
-        return marker == null ? -1 : Long.parseLong(marker);
-    }
-
-    private static void put(AdminService admin, Topic topic) {
-        Topic known = admin.shard().catalog().topic(topic.name());
-        if (known == null || !known.config().equals(topic.config())) {
-            attempt("topic " + topic.name(), () -> admin.topics().put(topic.config()));
-        }
-    }
-
-    private static void put(AdminService admin, GroupConfig group) {
-        if (!group.equals(admin.shard().catalog().group(group.name()))) {
-            attempt("group " + group.name(), () -> admin.groups().put(group));
-        }
-    }
-
-    private static void attempt(String what, Runnable change) {
-        try {
-            change.run();
-        } catch (RejectedException e) {
-            LOG.warn("Cannot replicate the {} from the metadata shard: {}", what, e.getMessage());
-        }
-    }
-
-    /**
-     * Applies the deletions that have not been replicated yet. Each deletion is stored atomically with its position in
-     * the metadata shard's log, so that it is applied only once. Applying it again could delete a new topic or group
-     * of the same name.
-     */
-    private static void delete(
-            ShardAccess shard, SettingKey marker, Deletions source, BiConsumer<Decision, String> deletion) {
-        Map<String, Long> newer = source.after(replicatedPosition(shard.catalog(), marker));
-        newer.forEach((name, position) -> shard.change(decision -> {
-            decision.requireSpace(Decision.RECORDS_BYTES);
-            decision.append(new SettingPut(marker, Long.toString(position)));
-            deletion.accept(decision, name);
-        }));
-    }
-
-    private static void deleteTopic(Decision decision, String name) {
-        if (Topics.purpose(name) == TopicAdmin.Purpose.NORMAL) {
-            decision.state().topics().decideDelete(name).ifPresent(decision::append);
-            decision.progress().discardTopic(name);
-        }
-    }
-
-    /** Deletes the group but keeps its offsets. Without them, a recreated group could skip messages. */
-    private static void deleteGroup(Decision decision, String name) {
-        decision.state().groups().decideDelete(name).ifPresent(decision::append);
+        return new MetadataVersions(target::setting).deleted(Deletion.Kind.TOPIC) >= position;
     }
 }

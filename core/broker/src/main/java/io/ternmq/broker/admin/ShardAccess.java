@@ -242,7 +242,7 @@ public final class ShardAccess {
             principal.requireOperator();
         }
         submit(command);
-        return await(future);
+        return command.isChange() ? awaitChange(future) : await(future);
     }
 
     /** Retries briefly while the shard's mailbox is full. */
@@ -257,6 +257,15 @@ public final class ShardAccess {
 
     /** Blocks for the future's result, and rethrows a rejection. */
     public static <T> T await(CompletableFuture<T> future) {
+        return await(future, false);
+    }
+
+    /** Like {@link #await}, for a change. It may still take effect after the wait has ended. */
+    public static <T> T awaitChange(CompletableFuture<T> future) {
+        return await(future, true);
+    }
+
+    private static <T> T await(CompletableFuture<T> future, boolean isChange) {
         try {
             return future.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -265,10 +274,15 @@ public final class ShardAccess {
             }
             throw new IllegalStateException("an admin request failed", e.getCause());
         } catch (TimeoutException e) {
-            throw RejectedException.busy();
+            throw isChange
+                    ? new RejectedException(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "the change was not confirmed within " + TIMEOUT_MS + " ms, and may still take effect")
+                    : RejectedException.busy();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RejectedException(ErrorCode.STOPPED, "the server is stopping");
+            throw new RejectedException(
+                    isChange ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.STOPPED, "the server is stopping");
         }
     }
 }

@@ -15,6 +15,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.CleanupPolicy;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -277,7 +278,10 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public boolean remove(String name) {
-        return shard.changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
+        var tombstones = new Tombstones(shard);
+        return Names.isShardedTopic(name) && tombstones.areNeeded()
+                ? tombstones.delete(Deletion.Kind.TOPIC, name)
+                : shard.changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class RemoteShard implements AutoCloseable {
     private final RemoteMessages messages;
     private volatile NodeMembership nodeMembership;
     private volatile @Nullable RaftPeer leader;
-    private volatile long position;
+
     private long version;
     private long membersMs;
     private boolean storesMembers = true;
@@ -110,7 +110,7 @@ public final class RemoteShard implements AutoCloseable {
 
     /** Returns the committed log position, in bytes, that the copy of the catalog reflects. */
     public long position() {
-        return position;
+        return catalog.position();
     }
 
     public boolean isKnown() {
@@ -170,7 +170,7 @@ public final class RemoteShard implements AutoCloseable {
 
     private void copy(Peers peers, Source source) throws IOException {
         CatalogPage page = source.page();
-        if (page.position() < position) {
+        if (page.position() < catalog.position()) {
             return; // this replica lags behind the previously polled one
         }
         if (page.version() != version) {
@@ -182,10 +182,10 @@ public final class RemoteShard implements AutoCloseable {
                 }
                 image.put(next.bytes());
             }
-            CatalogImage.apply(image.array(), catalog);
+            catalog.publish(page.position(), () -> CatalogImage.apply(image.array(), catalog));
             version = page.version();
         }
-        position = page.position();
+        catalog.advanceTo(page.position());
         copied.countDown();
     }
 

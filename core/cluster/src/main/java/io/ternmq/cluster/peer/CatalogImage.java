@@ -11,6 +11,7 @@ import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.TopicPut;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,19 +28,32 @@ public final class CatalogImage {
     /** A string takes at least 4 bytes. */
     private static final int ITEM_BYTES_MIN = Integer.BYTES;
 
-    private CatalogImage() {}
+    private final Map<String, Long> deletedTopics;
+    private final Map<String, Long> deletedGroups;
+    private final List<Topic> topics;
+    private final List<GroupConfig> groups;
+    private final Map<SettingKey, String> settings;
 
-    static byte[] encode(Catalog catalog) {
+    private CatalogImage(Catalog catalog) {
+        this.deletedTopics = catalog.deletedTopics().after(-1);
+        this.deletedGroups = catalog.deletedGroups().after(-1);
+        this.topics = List.copyOf(catalog.topics());
+        this.groups = List.copyOf(catalog.groups());
+        this.settings = new HashMap<>(catalog.settings());
+    }
+
+    static CatalogImage of(Catalog catalog) {
+        return catalog.read(() -> new CatalogImage(catalog));
+    }
+
+    byte[] encode() {
         var out = new RecordOutput();
-        encode(catalog.deletedTopics(), out); // deletions precede anything re-created under the same name
-        encode(catalog.deletedGroups(), out);
-        List<Topic> topics = List.copyOf(catalog.topics());
+        encode(deletedTopics, out); // deletions precede anything re-created under the same name
+        encode(deletedGroups, out);
         out.intValue(topics.size());
         topics.forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
-        List<GroupConfig> groups = List.copyOf(catalog.groups());
         out.intValue(groups.size());
         groups.forEach(group -> new GroupPut(group).encode(out));
-        Map<SettingKey, String> settings = Map.copyOf(catalog.settings());
         out.intValue(settings.size());
         settings.forEach(
                 (key, value) -> out.string(key.namespace()).string(key.key()).string(value));
@@ -48,14 +62,13 @@ public final class CatalogImage {
         return image;
     }
 
-    private static void encode(Deletions deletions, RecordOutput out) {
-        Map<String, Long> all = deletions.after(-1);
+    private static void encode(Map<String, Long> all, RecordOutput out) {
         out.intValue(all.size());
         all.forEach((name, position) -> out.string(name).longValue(position));
     }
 
     /**
-     * Updates a catalog to match the image. Not atomic: concurrent readers see a mix of old and new.
+     * Updates a catalog to match the image. Call it inside {@link Catalog#publish}.
      *
      * @param target must have no other writer
      * @throws IllegalArgumentException if the bytes are not a valid image

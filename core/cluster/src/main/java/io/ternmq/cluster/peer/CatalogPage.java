@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * A chunk of a {@link CatalogImage}, sent between nodes.
  *
  * @param serves whether the sender is the leader and serves clients
- * @param position the sender's committed log position; the image is at least that recent
+ * @param position the log position that the image reflects
  * @param version opaque version of the image
  * @param imageBytes total size of the image
  * @param bytes the data from the requested offset; empty if the requester is up to date or the version has changed

@@ -32,30 +32,40 @@ public final class CatalogPages {
         this.catalog = catalog;
     }
 
-    /** @param status this node's status, taken before the image so that the image is at least as recent */
+    /** @param status this node's status */
     ByteBuffer respond(ByteBuffer request, NodeStatus status) {
         int offset = (int) request.getLong();
         long knownVersion = request.getLong();
         long copiedBytes = request.getLong();
         observers.onHeartbeat(new Observer(
                 NodeAddress.parse(StandardCharsets.UTF_8.decode(request).toString()), copiedBytes));
-        refresh();
+        long position = refresh();
         boolean isWanted = offset == 0 ? knownVersion != version : knownVersion == version;
         int end = isWanted ? Math.min(image.length, offset + PeerRequest.BYTES_MAX) : offset;
         byte[] bytes = isWanted && offset >= 0 && offset < end ? Arrays.copyOfRange(image, offset, end) : new byte[0];
-        return new CatalogPage(status.serves(), status.end().position(), version, image.length, bytes).encode();
+        return new CatalogPage(status.serves(), position, version, image.length, bytes).encode();
     }
 
-    private void refresh() {
+    /** Returns the log position that the image reflects. */
+    private long refresh() {
         Catalog current = catalog.get();
-        long topicsNow = current.version();
-        long settingsNow = current.settingsVersion();
-        if (current != encodedCatalog || topicsNow != topicsVersion || settingsNow != settingsVersion) {
-            image = CatalogImage.encode(current);
-            version = ThreadLocalRandom.current().nextLong(); // random, so it differs between nodes and across restarts
+        Seen seen = current.read(() -> {
+            long topicsNow = current.version();
+            long settingsNow = current.settingsVersion();
+            boolean isChanged =
+                    current != encodedCatalog || topicsNow != topicsVersion || settingsNow != settingsVersion;
             encodedCatalog = current;
             topicsVersion = topicsNow;
             settingsVersion = settingsNow;
+            return new Seen(current.position(), isChanged ? CatalogImage.of(current) : null);
+        });
+        CatalogImage changed = seen.changed();
+        if (changed != null) {
+            image = changed.encode(); // outside read(), which delays the shard's writer
+            version = ThreadLocalRandom.current().nextLong(); // random, so it differs between nodes and across restarts
         }
+        return seen.position();
     }
+
+    private record Seen(long position, @Nullable CatalogImage changed) {}
 }

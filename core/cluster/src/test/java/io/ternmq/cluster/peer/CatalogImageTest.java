@@ -27,7 +27,7 @@ class CatalogImageTest {
             for (int step = 0; step < STEPS; step++) {
                 change(random, seed * STEPS + step);
                 if (random.nextInt(3) == 0) {
-                    CatalogImage.apply(CatalogImage.encode(original), copy);
+                    CatalogImage.apply(CatalogImage.of(original).encode(), copy);
                     assertSame("seed " + seed + ", step " + step);
                 }
             }
@@ -38,9 +38,9 @@ class CatalogImageTest {
     void whatIsTheSameIsNoChange() {
         original.publishTopic("orders", topic("orders", 4));
         original.publishGroup("billing", GroupConfig.of("billing"));
-        CatalogImage.apply(CatalogImage.encode(original), copy);
+        CatalogImage.apply(CatalogImage.of(original).encode(), copy);
         long version = copy.version();
-        CatalogImage.apply(CatalogImage.encode(original), copy);
+        CatalogImage.apply(CatalogImage.of(original).encode(), copy);
         assertThat(copy.version()).isEqualTo(version);
     }
 

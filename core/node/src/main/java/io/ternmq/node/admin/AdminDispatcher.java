@@ -12,13 +12,17 @@ import io.ternmq.node.DetachedCaller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRequest;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.LocalAdmin;
+import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +40,9 @@ import org.slf4j.LoggerFactory;
 final class AdminDispatcher implements AutoCloseable {
     /** How long to wait for another node's response. Longer than the timeout of a single shard command. */
     private static final long RESPONSE_S_MAX = 40;
+
+    /** How often a change is sent with a new token after other changes have overtaken it. */
+    private static final int FENCED_TRIES_MAX = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
 
@@ -63,14 +70,26 @@ final class AdminDispatcher implements AutoCloseable {
     /** Executes calls on a shard that this node leads. */
     final class Server {
         private final LocalShard shard;
+        private final ChangeOrder order =
+                new ChangeOrder(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2));
 
         Server(LocalShard shard) {
             this.shard = shard;
         }
 
+        long issueToken() {
+            return order.issueToken();
+        }
+
         @Nullable
-        Object invoke(Principal principal, AdminCall call) {
+        Object invoke(Principal principal, AdminCall call, long fencingToken) {
             authorize(principal, call.operation());
+            return ChangeOrder.covers(call)
+                    ? order.run(call, fencingToken, () -> execute(principal, call))
+                    : execute(principal, call);
+        }
+
+        private @Nullable Object execute(Principal principal, AdminCall call) {
             return shard.service(AdminExecutor.class)
                     .<@Nullable Object>callAs(
                             principal, service -> call.applyTo(new LocalAdmin(shard, service, settings, process)));
@@ -118,17 +137,56 @@ final class AdminDispatcher implements AutoCloseable {
                 throw unreachable(shard, "still electing one");
             };
         }
+        return ChangeOrder.covers(call)
+                ? () -> forwardChange(shard, caller, call)
+                : forward(shard, caller, call, ChangeOrder.NO_TOKEN);
+    }
+
+    private @Nullable Object forwardChange(ShardHandle shard, AdminCaller caller, AdminCall call) {
+        for (int tries = 1; ; tries++) {
+            long token = request(shard, new IssueFencingToken()).get().orElse(ChangeOrder.NO_TOKEN);
+            try {
+                return forward(shard, caller, call, token).get();
+            } catch (AdminException rejection) {
+                if (!rejection.code().equals(ChangeOrder.FENCED) || tries == FENCED_TRIES_MAX) {
+                    throw rejection;
+                }
+            }
+        }
+    }
+
+    /**
+     * Starts a request of this node itself. The returned supplier waits for the result, which is empty if the leader
+     * runs a version that does not know the request. It throws only {@link AdminException}.
+     */
+    <R> Supplier<Optional<R>> request(ShardHandle shard, ShardRequest<R> request) {
+        CompletableFuture<R> call = node.callAsync(shard, node.internalCaller(), request);
+        CompletableFuture<Optional<R>> response = call.thenApply(Optional::of)
+                .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedException rejection
+                                && RpcServer.isUnknownRequest(rejection)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+        return () -> {
+            try {
+                return await(shard, response);
+            } finally {
+                call.cancel(false);
+            }
+        };
+    }
+
+    private Supplier<@Nullable Object> forward(ShardHandle shard, AdminCaller caller, AdminCall call, long token) {
         Caller internal = node.internalCaller();
         Caller origin =
                 new DetachedCaller("", caller.principal(), caller.address(), internal.memory(), internal.callerLoop());
-        CompletableFuture<AdminRequest.Response> response = node.callAsync(shard, origin, AdminRequest.of(call));
+        CompletableFuture<AdminRequest.Response> response = node.callAsync(shard, origin, AdminRequest.of(call, token));
         return () -> await(shard, response).decode(call.operation());
     }
 
     private @Nullable Object invokeLocal(ShardHandle shard, LocalShard local, AdminCaller caller, AdminCall call) {
         try {
             unreachable.remove(shard.number());
-            return local.service(Server.class).invoke(caller.principal(), call);
+            return local.service(Server.class).invoke(caller.principal(), call, ChangeOrder.NO_TOKEN);
         } catch (RuntimeException failure) {
             if (shard.local() != local && call.operation().isRead()) { // leadership moved during the call
                 return start(shard, caller, call).get();

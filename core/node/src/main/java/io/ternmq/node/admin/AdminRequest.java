@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * An {@link AdminCall} on its way to the leader of a shard.
  *
  * @param arguments each encoded by {@link RecordCodec}
+ * @param fencingToken see {@link ChangeOrder}
  */
-record AdminRequest(String operation, List<byte[]> arguments) implements ShardRequest<AdminRequest.Response> {
+record AdminRequest(String operation, List<byte[]> arguments, long fencingToken)
+        implements ShardRequest<AdminRequest.Response> {
     /** The encoded result, or a rejection if {@code kind} is set. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Response(byte[] result, AdminException.@Nullable Kind kind, String code, String detail) {
@@ -41,10 +43,11 @@ record AdminRequest(String operation, List<byte[]> arguments) implements ShardRe
         }
     }
 
-    static AdminRequest of(AdminCall call) {
+    static AdminRequest of(AdminCall call, long fencingToken) {
         return new AdminRequest(
                 call.operation().name(),
-                call.arguments().stream().map(RecordCodec::encode).toList());
+                call.arguments().stream().map(RecordCodec::encode).toList(),
+                fencingToken);
     }
 
     AdminCall decode(BiFunction<byte[], Type, @Nullable Object> decoder) {
@@ -77,7 +80,10 @@ record AdminRequest(String operation, List<byte[]> arguments) implements ShardRe
         shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> {
             try {
                 return new Response(
-                        RecordCodec.encode(server.invoke(principal, decode(RecordCodec::decode))), null, "", "");
+                        RecordCodec.encode(server.invoke(principal, decode(RecordCodec::decode), fencingToken)),
+                        null,
+                        "",
+                        "");
             } catch (RuntimeException failure) {
                 return Response.of(AdminThreads.translate(failure));
             }

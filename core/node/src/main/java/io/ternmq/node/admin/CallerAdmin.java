@@ -11,6 +11,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.admin.merge.AllShards;
+import io.ternmq.node.admin.merge.MetadataPush;
 import io.ternmq.node.admin.merge.ShardCalls;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,10 +23,14 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
+    private static final Set<String> DELETIONS =
+            Set.of("topics.delete", "topics.remove", "groups.delete", "groups.remove");
+
     private final ShardRouter router;
     private final AdminDispatcher dispatcher;
     private final AdminCaller caller;
     private final ShardCalls calls;
+    private final MetadataPush push;
     private final AdminAreas all;
     private final boolean hasMqtt;
 
@@ -34,7 +39,8 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.dispatcher = dispatcher;
         this.caller = caller;
         this.hasMqtt = node.provides(ShardMqtt.class);
-        this.calls = new ShardCalls(router.shards(), (shard, call) -> dispatcher.start(shard, caller, call));
+        this.push = new MetadataCoordinator(router, dispatcher);
+        this.calls = new ShardCalls(router.shards(), (shard, call) -> dispatcher.start(shard, caller, call), push);
         this.all = router.count() == 1 ? calls.metadata() : new AllShards(calls, node::timeMs, portsApart);
     }
 
@@ -68,7 +74,13 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         return new ForwardingAdmin() {
             @Override
             protected @Nullable Object invoke(AdminCall call) {
-                return CallerAdmin.this.invoke(call, calls.of(shard), router.count() == 1 ? null : broker);
+                Object result = CallerAdmin.this.invoke(call, calls.of(shard), router.count() == 1 ? null : broker);
+                if (shard.number() == 0
+                        && router.count() > 1
+                        && DELETIONS.contains(call.operation().name())) {
+                    push.deletions(outdated -> {}); // a caller that addresses shards deletes in each of them itself
+                }
+                return result;
             }
         };
     }

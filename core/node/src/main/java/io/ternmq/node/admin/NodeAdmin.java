@@ -31,7 +31,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         this.node = node;
         this.settings = settings;
         this.dispatcher = new AdminDispatcher(node, settings);
-        node.register(AdminRequest.class, AuditRequest.class);
+        node.register(AdminRequest.class, AuditRequest.class, MetadataRequest.class, IssueFencingToken.class);
         node.provide(AdminDispatcher.Server.class, shard -> dispatcher.new Server(shard));
         node.provide(
                 AdminExecutor.class,

@@ -106,7 +106,7 @@ final class RpcSession implements FrameStream.Listener {
         } catch (IllegalArgumentException e) {
             throw new RejectedException(
                     ErrorCode.FAILED,
-                    "the leader of " + handle.brokerName() + " may run another version: " + e.getMessage());
+                    "the leader of " + handle.brokerName() + RpcServer.OTHER_VERSION + e.getMessage());
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Grant;
@@ -20,7 +21,6 @@ import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.MetadataReplicator;
-import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.core.PeerShard;
@@ -43,7 +43,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,6 +80,7 @@ class NodeAdminTest {
     private final List<LocalShard> led = new ArrayList<>();
     private Node node;
     private NodeAdmin admin;
+    private volatile boolean isReplicating = true;
 
     @AfterEach
     void close() {
@@ -307,9 +307,82 @@ class NodeAdminTest {
                 .startsWith("broker-1: ");
         assertRejected(() -> owner.messages().get("orders", "unknown"), AdminException.SHARD_UNREACHABLE);
         assertRejected(() -> owner.topics().delete("orders"), AdminException.PARTLY_DONE);
-        assertThat(owner.shard("broker-0").topics().get("orders").messages())
-                .as("the metadata shard goes last")
-                .isEqualTo(2);
+        assertRejected(() -> owner.topics().create("orders", TWO_PARTITIONS), "busy");
+
+        node.router().shard(1).follow(led.get(1));
+        assertThat(owner().topics().create("orders", TWO_PARTITIONS).messages()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void aDeletionThatAShardReplicatesLateSparesTheRecreatedTopic(boolean isRemote, boolean isOnFirstShard)
+            throws IOException {
+        start(3, isRemote);
+        fill(1);
+        isReplicating = false;
+
+        assertThat((isOnFirstShard ? owner().shard("broker-0") : owner())
+                        .topics()
+                        .remove("orders"))
+                .isTrue();
+        ServerAdmin creator = owner();
+        assertThat(creator.topics().create("orders", TWO_PARTITIONS).messages()).isZero();
+        assertThat(creator.missingShards()).isEmpty();
+        String seed = owner().shard("broker-1")
+                .messages()
+                .byKey(AuditAdmin.TOPIC, "seed", 1, 0)
+                .get(0)
+                .id();
+        owner().shard("broker-1")
+                .messages()
+                .resend(AuditAdmin.TOPIC, seed, new MessageAdmin.Edit("orders", null, null));
+        boolean unused = led.get(1).service(AdminExecutor.class).callAs(Principal.OWNER, service -> {
+            new MetadataReplicator(brokers.get(0)::catalog, System::currentTimeMillis).work(service);
+            return true;
+        });
+
+        assertThat(owner().topics().get("orders").messages()).isEqualTo(1);
+    }
+
+    @Test
+    void aDelayedOrRepeatedPurgeIsFenced() throws IOException {
+        start(1, true);
+        fill(1);
+        AdminDispatcher.Server leader = led.get(0).service(AdminDispatcher.Server.class);
+        AdminCall purge = AdminCall.of(areas -> areas.topics().purge("orders"));
+        long delayed = leader.issueToken();
+        long repeated = leader.issueToken();
+        assertThat(leader.invoke(Principal.OWNER, purge, repeated)).isEqualTo(1L);
+        resendSeed("orders", 2, new byte[1], Map.of());
+
+        for (long token : new long[] {delayed, repeated, 1, Long.MAX_VALUE}) {
+            assertRejected(() -> leader.invoke(Principal.OWNER, purge, token), ChangeOrder.FENCED);
+        }
+
+        assertThat(owner().topics().get("orders").messages()).isEqualTo(2);
+        assertThat(owner().topics().purge("orders")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void anUpdateDoesNotRestoreATopicThatIsDeletedAtTheSameTime(boolean isRemote) throws IOException {
+        start(1, isRemote);
+        var change = new TopicAdmin.Change(3, null, null, null, null, null);
+        for (int round = 0; round < 50; round++) {
+            owner().topics().create("orders", TWO_PARTITIONS);
+            var gate = new Phaser(2);
+            CompletableFuture<Boolean> updated = CompletableFuture.supplyAsync(
+                    () -> {
+                        gate.arriveAndAwaitAdvance();
+                        return AdminException.runIfFound(() -> owner().topics().update("orders", change));
+                    },
+                    task -> new Thread(task).start());
+            gate.arriveAndAwaitAdvance();
+            owner().topics().remove("orders");
+            boolean unused = updated.join();
+
+            assertRejected(() -> owner().topics().get("orders"), "unknown-topic");
+        }
     }
 
     private static void assertRejected(Runnable call, String code) {
@@ -398,17 +471,12 @@ class NodeAdminTest {
                     new ShardIdentity("c", "broker-" + number, host.toString(), host, new CreationRules(true, true))));
         }
         for (LocalShard shard : led.subList(1, shards)) {
-            shard.service(AdminExecutor.class).schedulePeriodic(20, new MetadataReplicator(new MetadataShardView() {
-                @Override
-                public Catalog catalog() {
-                    return brokers.get(0).catalog();
+            var replicator = new MetadataReplicator(brokers.get(0)::catalog, System::currentTimeMillis);
+            shard.service(AdminExecutor.class).schedulePeriodic(20, service -> {
+                if (isReplicating) {
+                    replicator.work(service);
                 }
-
-                @Override
-                public long position() {
-                    return brokers.get(0).stats().committedPosition();
-                }
-            })::work);
+            });
         }
         if (isRemote) {
             admin = start(IntStream.range(0, shards)
@@ -447,9 +515,11 @@ class NodeAdminTest {
                 });
         shard.start();
         Broker broker = new Broker(shard, new Membership(System::nanoTime), replies, System::currentTimeMillis);
-        if (shards > 1) {
-            broker.setPeerShards(() -> List.of(new PeerShard(number + 1, "peer", "", "", 0, broker.catalog())));
-        }
+        broker.setPeerShards(() -> IntStream.range(0, shards)
+                .filter(other -> other != number)
+                .mapToObj(other -> new PeerShard(
+                        other, "broker-" + other, "", "", 0, brokers.get(other).catalog()))
+                .toList());
         closers.push(shard::close);
         closers.push(broker::close);
         return broker;

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +20,38 @@ public final class Catalog {
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, GroupConfig> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<SettingKey, String> settings = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<SettingKey, String> shardSettings = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
     private final AtomicLong settingsVersion = new AtomicLong();
     private final Deletions deletedTopics = new Deletions();
     private final Deletions deletedGroups = new Deletions();
     private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
+
+    private volatile long position;
+
+    /**
+     * Returns the log position before which this catalog reflects every record. Inside {@link #read}, it reflects no
+     * later record.
+     */
+    public long position() {
+        return position;
+    }
+
+    /** Runs a short query that sees the catalog at one log position. It delays the publication of changes. */
+    public synchronized <T> T read(Supplier<T> query) {
+        return query.get();
+    }
+
+    /** Publishes the changes up to a log position, atomically for {@link #read}. Shard thread only. */
+    public synchronized void publish(long newPosition, Runnable changes) {
+        changes.run();
+        position = newPosition;
+    }
+
+    /** Records that nothing has changed up to a log position. Does not block. Shard thread only. */
+    public void advanceTo(long newPosition) {
+        position = newPosition;
+    }
 
     /**
      * Registers a listener for the name of each created, changed or deleted topic. It runs on the shard thread and
@@ -59,6 +87,11 @@ public final class Catalog {
     /** Returns a live, read-only view of all settings. */
     public Map<SettingKey, String> settings() {
         return Collections.unmodifiableMap(settings);
+    }
+
+    /** Returns a live, read-only view of the few settings in {@link Deletion#NAMESPACE}. */
+    public Map<SettingKey, String> shardSettings() {
+        return Collections.unmodifiableMap(shardSettings);
     }
 
     /** Returns the recently deleted topics, including those recreated since. */
@@ -107,6 +140,9 @@ public final class Catalog {
     /** Publishes a setting; null removes it. Shard thread only. */
     public void publishSetting(SettingKey key, @Nullable String value) {
         put(settings, key, value);
+        if (key.namespace().equals(Deletion.NAMESPACE)) {
+            put(shardSettings, key, value);
+        }
         settingsVersion.incrementAndGet();
     }
 

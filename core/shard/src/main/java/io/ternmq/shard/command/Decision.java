@@ -94,6 +94,9 @@ public interface Decision {
     /** Appends a state change to the log and applies it. */
     void append(ControlRecord record);
 
+    /** Returns the log position of the control record that was appended last. */
+    long lastRecordPosition();
+
     /** Returns a topic that the shard itself writes to. Creates it if it is missing, whatever the memory budget. */
     default Topic ensureTopic(TopicConfig config) {
         if (state().topics().get(config.name()) == null) {

@@ -6,6 +6,7 @@ import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Attributes;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.Partitioner;
@@ -80,11 +81,16 @@ public final class StateCommands {
             if (Names.isSystemTopic(topic)) {
                 throw new RejectedException(ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
             }
-            var deleted = d.state().topics().decideDelete(topic);
-            deleted.ifPresent(record -> append(d, record));
-            d.progress().discardTopic(topic);
-            return deleted.isPresent();
+            return deleteTopic(d, topic);
         });
+    }
+
+    /** Deletes a topic as part of another command. Returns whether it existed. */
+    public static boolean deleteTopic(Decision decision, String topic) {
+        var deleted = decision.state().topics().decideDelete(topic);
+        deleted.ifPresent(record -> append(decision, record));
+        decision.progress().discardTopic(topic);
+        return deleted.isPresent();
     }
 
     /**
@@ -107,15 +113,23 @@ public final class StateCommands {
 
     /** Deletes a group's configuration and optionally its offsets. The result is whether the group existed. */
     public static Command deleteGroup(String group, boolean withProgress, Outcome<Boolean> outcome) {
-        return StateCommand.write(outcome, d -> {
-            var deleted = d.state().groups().decideDelete(group);
-            deleted.ifPresent(record -> append(d, record));
-            if (withProgress) {
-                d.state().progress().decideDelete(group, "").ifPresent(record -> append(d, record));
-                d.progress().discardGroup(group);
-            }
-            return deleted.isPresent();
-        });
+        return StateCommand.write(outcome, d -> deleteGroup(d, group, withProgress));
+    }
+
+    /** Deletes a group as part of another command. Returns whether it existed. */
+    public static boolean deleteGroup(Decision decision, String group, boolean withProgress) {
+        var deleted = decision.state().groups().decideDelete(group);
+        deleted.ifPresent(record -> append(decision, record));
+        if (withProgress) {
+            deleteOffsets(decision, group);
+        }
+        return deleted.isPresent();
+    }
+
+    /** Deletes a group's offsets as part of another command. */
+    public static void deleteOffsets(Decision decision, String group) {
+        decision.state().progress().decideDelete(group, "").ifPresent(record -> append(decision, record));
+        decision.progress().discardGroup(group);
     }
 
     /**
@@ -235,8 +249,12 @@ public final class StateCommands {
         });
     }
 
-    private static Topic putTopic(Decision decision, TopicConfig config) {
+    /** Creates or updates a topic as part of another command. */
+    public static Topic putTopic(Decision decision, TopicConfig config) {
         Topic existing = decision.state().topics().get(config.name());
+        if (existing == null) {
+            rejectIfBeingDeleted(decision, Deletion.Kind.TOPIC, config.name());
+        }
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
         requireMemory(decision, config);
@@ -305,12 +323,27 @@ public final class StateCommands {
         }
     }
 
-    private static GroupConfig putGroup(Decision decision, GroupConfig config) {
+    /** Creates or updates a group as part of another command. */
+    public static GroupConfig putGroup(Decision decision, GroupConfig config) {
         GroupConfig existing = decision.state().groups().get(config.name());
+        if (existing == null) {
+            rejectIfBeingDeleted(decision, Deletion.Kind.GROUP, config.name());
+            rejectIfBeingDeleted(decision, Deletion.Kind.GROUP_WITH_OFFSETS, config.name());
+        }
         rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
         decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
         return config;
+    }
+
+    /** A shard that has not applied a deletion yet would accept messages or offsets for the successor, and lose them. */
+    private static void rejectIfBeingDeleted(Decision decision, Deletion.Kind kind, String name) {
+        if (decision.state().settings().get(kind.tombstone(name)) != null) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "the " + (kind == Deletion.Kind.TOPIC ? "topic" : "group") + " '" + name
+                            + "' is still being deleted on other shards; try again when every shard has a leader");
+        }
     }
 
     private static void rejectIfInvalid(@Nullable String problem) {

@@ -228,8 +228,20 @@ public final class ShardState {
         topics.rollBack(put, before);
     }
 
-    /** Publishes the changes since the last call to the catalog. Call after they are committed. */
-    public void publish(Catalog catalog) {
+    /**
+     * Publishes the changes since the last call to the catalog. Call after they are committed.
+     *
+     * @param position the log's committed position
+     */
+    public void publish(Catalog catalog, long position) {
+        if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty()) {
+            catalog.advanceTo(position);
+        } else {
+            catalog.publish(position, () -> publishChanges(catalog));
+        }
+    }
+
+    private void publishChanges(Catalog catalog) {
         if (!changedTopics.isEmpty()) {
             SettingKey mapping = Partitioner.FIRST_UNIFIED_QUEUE;
             // Publish this setting before the topics, because it determines how message keys map to queues.

@@ -69,11 +69,11 @@ class ShardStateTest {
         fixture.putTopic("orders", 2);
         assertThat(catalog.topic("orders")).isNull();
 
-        fixture.state.publish(catalog);
+        fixture.state.publish(catalog, 1);
         assertThat(catalog.topic("orders")).isNotNull();
 
         fixture.deleteTopic("orders");
-        fixture.state.publish(catalog);
+        fixture.state.publish(catalog, 2);
         assertThat(catalog.topic("orders")).isNull();
     }
 

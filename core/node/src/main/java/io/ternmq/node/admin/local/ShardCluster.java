@@ -58,7 +58,8 @@ final class ShardCluster implements ClusterAdmin {
 
     @Override
     public void removeNode(String address) {
-        boolean unused = ShardAccess.await(broker.cluster().remove(address).thenApply(done -> true));
+        boolean unused =
+                ShardAccess.awaitChange(broker.cluster().remove(address).thenApply(done -> true));
     }
 
     @Override

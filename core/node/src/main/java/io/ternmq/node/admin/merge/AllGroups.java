@@ -45,23 +45,23 @@ final class AllGroups implements GroupAdmin {
     @Override
     public GroupView put(String name, Change change) {
         return groups.changed(
-                calls.metadata().groups().put(name, change),
+                groups.put(admin -> admin.groups().put(name, change)),
                 admin -> admin.groups().settings(name),
                 admin -> admin.groups().get(name));
     }
 
     @Override
     public GroupView delete(String name) {
-        GroupView deleted = calls.broadcast(admin -> admin.groups().delete(name), GroupView::merge);
-        awaitReplication(name);
-        return deleted;
+        GroupView before = get(name);
+        boolean unused = remove(name, true);
+        return before;
     }
 
     @Override
     public boolean remove(String name, boolean withOffsets) {
-        boolean existed = calls.broadcast(admin -> admin.groups().remove(name, withOffsets), Boolean::logicalOr);
-        awaitReplication(name);
-        return existed;
+        return groups.remove(
+                admin -> admin.groups().remove(name, withOffsets),
+                admin -> admin.groups().settings(name));
     }
 
     @Override
@@ -77,11 +77,14 @@ final class AllGroups implements GroupAdmin {
 
     @Override
     public void replace(Settings settings) {
-        calls.metadata().groups().replace(settings);
+        boolean unused = groups.put(admin -> {
+            admin.groups().replace(settings);
+            return true;
+        });
         awaitReplication(settings.name());
     }
 
     private void awaitReplication(String name) {
-        boolean unused = groups.awaitReplication(admin -> admin.groups().settings(name));
+        boolean unused = groups.awaitReplication(name, admin -> admin.groups().settings(name));
     }
 }

@@ -81,7 +81,7 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public TopicView create(String name, Change change) {
-        TopicView created = calls.metadata().topics().create(name, change);
+        TopicView created = topics.put(admin -> admin.topics().create(name, change));
         return isDeadLetterRetention(name, change) ? putEverywhere(name, change) : changed(created);
     }
 
@@ -89,7 +89,7 @@ final class AllTopics implements TopicAdmin {
     public TopicView put(String name, Change change) {
         return isDeadLetterRetention(name, change)
                 ? putEverywhere(name, change)
-                : changed(calls.metadata().topics().put(name, change));
+                : changed(topics.put(admin -> admin.topics().put(name, change)));
     }
 
     @Override
@@ -123,16 +123,18 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public TopicView delete(String name) {
-        TopicView deleted = calls.broadcast(admin -> admin.topics().delete(name), TopicView::merge);
-        awaitReplication(name);
-        return deleted;
+        TopicView before = get(name);
+        boolean unused = remove(name);
+        return before;
     }
 
     @Override
     public boolean remove(String name) {
-        boolean existed = calls.broadcast(admin -> admin.topics().remove(name), Boolean::logicalOr);
-        awaitReplication(name);
-        return existed;
+        return Names.isShardedTopic(name)
+                ? topics.remove(
+                        admin -> admin.topics().remove(name),
+                        admin -> admin.topics().settings(name))
+                : calls.broadcast(admin -> admin.topics().remove(name), Boolean::logicalOr);
     }
 
     @Override
@@ -153,7 +155,10 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public void replace(Settings settings) {
-        calls.metadata().topics().replace(settings);
+        boolean unused = topics.put(admin -> {
+            admin.topics().replace(settings);
+            return true;
+        });
         awaitReplication(settings.name());
     }
 
@@ -165,6 +170,6 @@ final class AllTopics implements TopicAdmin {
     }
 
     private void awaitReplication(String name) {
-        boolean unused = topics.awaitReplication(admin -> admin.topics().settings(name));
+        boolean unused = topics.awaitReplication(name, admin -> admin.topics().settings(name));
     }
 }

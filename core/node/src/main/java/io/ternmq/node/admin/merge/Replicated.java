@@ -1,6 +1,7 @@
 package io.ternmq.node.admin.merge;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.Page;
 import java.util.ArrayList;
@@ -49,13 +50,45 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     }
 
     /**
-     * Waits until a change to a topic or group, or its deletion, has spread from the metadata shard to all other
+     * Deletes a topic or group in the metadata shard, and waits until every shard has applied that deletion.
+     *
+     * @return whether any shard had the topic or group
+     */
+    boolean remove(Function<AdminAreas, Boolean> remove, Function<AdminAreas, ?> settings) {
+        boolean isKnown = calls.each(settings).stream().anyMatch(ShardCalls.Part::isSuccess);
+        boolean existed = remove.apply(calls.metadata());
+        calls.push().deletions(outdated -> {
+            boolean unused = remove.apply(calls.of(outdated));
+        });
+        return existed || isKnown;
+    }
+
+    /** Creates or changes a topic or group in the metadata shard, which refuses while its deletion is unfinished. */
+    <T> T put(Function<AdminAreas, T> change) {
+        try {
+            return change.apply(calls.metadata());
+        } catch (AdminException rejection) {
+            if (rejection.kind() != AdminException.Kind.BUSY) {
+                throw rejection;
+            }
+            try {
+                calls.push().deletions(outdated -> {});
+            } catch (AdminException unfinished) {
+                rejection.addSuppressed(unfinished);
+                throw rejection;
+            }
+            return change.apply(calls.metadata());
+        }
+    }
+
+    /**
+     * Waits until a change to a topic or group has spread from the metadata shard to all other
      * shards. Shards that still differ after a few seconds are recorded as missing from the result; they catch up
      * later.
      *
      * @return whether all reachable shards match the metadata shard
      */
-    <S> boolean awaitReplication(Function<AdminAreas, S> settings) {
+    <S> boolean awaitReplication(String changedName, Function<AdminAreas, S> settings) {
         for (int round = 1; ; round++) {
             List<ShardCalls.Part<S>> parts = calls.each(settings);
             S expected = parts.get(0).result();
@@ -67,7 +100,17 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
                 lagging.forEach(part -> calls.addMissing(part.shard()));
                 return isReplicated;
             }
-            LockSupport.parkNanos(ROUND_NS);
+            if (round == 1) {
+                calls.push()
+                        .definitions(
+                                changedName,
+                                lagging.stream()
+                                        .filter(part -> !part.isUnreachable())
+                                        .map(ShardCalls.Part::shard)
+                                        .toList());
+            } else {
+                LockSupport.parkNanos(ROUND_NS);
+            }
         }
     }
 
@@ -76,6 +119,6 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
      * returns the metadata shard's view instead.
      */
     <S> V changed(V changed, Function<AdminAreas, S> settings, Function<AdminAreas, V> view) {
-        return awaitReplication(settings) ? calls.merged(view, merge) : changed;
+        return awaitReplication(name.apply(changed), settings) ? calls.merged(view, merge) : changed;
     }
 }

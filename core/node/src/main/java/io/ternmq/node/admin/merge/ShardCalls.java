@@ -4,7 +4,6 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ForwardingAdmin;
-import io.ternmq.admin.Merges;
 import io.ternmq.node.ShardHandle;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardCalls {
     private final List<ShardHandle> shards;
     private final Starter starter;
+    private final MetadataPush push;
     private final Set<ShardHandle> missing = new TreeSet<>(Comparator.comparingInt(ShardHandle::number));
 
     /** Starts a call at a shard. */
@@ -62,7 +62,8 @@ public final class ShardCalls {
         }
     }
 
-    public ShardCalls(List<ShardHandle> shards, Starter starter) {
+    public ShardCalls(List<ShardHandle> shards, Starter starter, MetadataPush push) {
+        this.push = push;
         this.shards = shards;
         this.starter = starter;
     }
@@ -77,6 +78,10 @@ public final class ShardCalls {
 
     List<ShardHandle> shards() {
         return shards;
+    }
+
+    MetadataPush push() {
+        return push;
     }
 
     public AdminAreas metadata() {
@@ -149,7 +154,7 @@ public final class ShardCalls {
         return all(operation).flatMap(List::stream);
     }
 
-    /** Applies a change directly to every shard, without relying on replication, and merges the results. */
+    /** Changes what each shard has of its own, such as messages or offsets, and merges the results. */
     <T> T broadcast(Function<AdminAreas, T> change, BinaryOperator<T> merge) {
         return applyEverywhere(change).stream().map(Part::value).reduce(merge).orElseThrow();
     }
@@ -161,14 +166,8 @@ public final class ShardCalls {
         });
     }
 
-    /**
-     * Applies the change to all shards. The metadata shard goes last, because the others replicate topics and groups
-     * from it.
-     */
     private <T> List<Part<T>> applyEverywhere(Function<AdminAreas, T> change) {
-        List<Part<T>> parts = each(shards.subList(1, shards.size()), (shard, admin) -> change.apply(admin));
-        requireApplied(parts);
-        parts = Merges.concat(each(shards.subList(0, 1), (shard, admin) -> change.apply(admin)), parts);
+        List<Part<T>> parts = each(change);
         requireApplied(parts);
         return successful(parts);
     }

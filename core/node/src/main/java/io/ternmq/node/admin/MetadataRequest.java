@@ -1,0 +1,63 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.broker.admin.MetadataSnapshot;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.Callback;
+import java.util.List;
+
+/** A step of {@link MetadataCoordinator}. Each carries versions, so it may be late or repeated. Only nodes send it. */
+sealed interface MetadataRequest<R> extends ShardRequest<R> {
+    R run(AdminService admin);
+
+    @Override
+    default void execute(LocalShard shard, Client client, Callback<R> callback) {
+        client.principal().requireAdmin();
+        shard.service(AdminDispatcher.Server.class)
+                .serve(
+                        client,
+                        callback,
+                        server -> shard.service(AdminExecutor.class).callAs(Principal.OWNER, this::run));
+    }
+
+    @Override
+    default boolean isIdempotent() {
+        return true;
+    }
+
+    /** Asks the metadata shard for its unfinished deletions, and for its topics and groups with these names. */
+    record ReadMetadata(List<String> names) implements MetadataRequest<MetadataSnapshot> {
+        @Override
+        public MetadataSnapshot run(AdminService admin) {
+            return admin.tombstones().snapshot(names);
+        }
+    }
+
+    /** Makes another shard apply what it has not applied yet. */
+    record ApplyMetadata(MetadataSnapshot snapshot) implements MetadataRequest<Boolean> {
+        @Override
+        public Boolean run(AdminService admin) {
+            MetadataReplicator.apply(admin, snapshot);
+            return true;
+        }
+
+        @Override
+        public boolean changesCatalog() {
+            return true;
+        }
+    }
+
+    /** Tells the metadata shard that every shard has applied the deletions up to a version. */
+    record FinishDeletions(long version) implements MetadataRequest<Boolean> {
+        @Override
+        public Boolean run(AdminService admin) {
+            admin.tombstones().finish(version);
+            return true;
+        }
+    }
+}
