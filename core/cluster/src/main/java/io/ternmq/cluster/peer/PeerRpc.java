@@ -45,7 +45,7 @@ public enum PeerRpc {
     /** Announces that the leader is about to transfer leadership. The request text is the leader's id. */
     TRANSFER("io.ternmq.Transfer", "Announce"),
 
-    /** Returns a version if the node accepts append connections and compact batches: {@code AppendTransport}. */
+    /** Returns a version if the node reads compact batches: {@code FollowerVersions}. */
     APPENDS("io.ternmq.Appends", "Version");
 
     private static final long RESPONSE_TIMEOUT_MS = 5_000;

@@ -1,12 +1,11 @@
 package io.ternmq.cluster.peer;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
-import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
-import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
 
 /**
  * The thread pool on which all shards of a process poll and respond to other nodes. The work blocks, so each task that
@@ -17,26 +16,18 @@ import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
  * close the log's file channels.
  */
 public final class PeerThreads {
-    static final long IDLE_S_MAX = 2;
+    private static final long IDLE_S_MAX = 2;
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    static final Executor POOL = adoptGrpcPool();
+    static final Executor POOL = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_S_MAX, TimeUnit.SECONDS, new SynchronousQueue<>(), PeerThreads::newThread);
 
     private PeerThreads() {}
 
-    /**
-     * Returns gRPC's own thread pool, for use as the shared pool. gRPC runs the callbacks of Ratis' channels there, and
-     * Ratis does not let us replace it. It is unbounded, as the shared pool must be. The reference is never released.
-     */
-    private static Executor adoptGrpcPool() {
-        var pool = (ThreadPoolExecutor) SharedResourceHolder.get(GrpcUtil.SHARED_CHANNEL_EXECUTOR);
-        pool.setKeepAliveTime(IDLE_S_MAX, TimeUnit.SECONDS);
-        pool.setThreadFactory(work -> {
-            Thread created = new Thread(work, "tern-peer-" + COUNT.incrementAndGet());
-            created.setDaemon(true);
-            return created;
-        });
-        return pool;
+    private static Thread newThread(Runnable work) {
+        Thread created = new Thread(work, "tern-peer-" + COUNT.incrementAndGet());
+        created.setDaemon(true);
+        return created;
     }
 
     /** Returns an executor that runs its tasks on the pool one at a time, in order. */

@@ -80,6 +80,8 @@ public final class RatisSettings {
         elections(properties, electionTimeoutMs);
         log(properties, SizeInBytes.valueOf(segmentBytes(heapBytes, shards)));
         GrpcConfigKeys.setFlowControlWindow(properties, FLOW_CONTROL_WINDOW);
+        // With a second stream for heartbeats, Ratis leaks one stream whenever the other fails.
+        GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
         return properties;
     }
 
@@ -126,8 +128,9 @@ public final class RatisSettings {
                 properties,
                 // With log metadata enabled, a metadata entry would follow each batch.
                 false);
-        // If a batch is resent while it is still being written, acknowledge it only after that write completes.
-        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
+        // Composed appends keep accepted entries out of the log, where a vote does not see them. They also confirm
+        // the additional entries of a resent request without storing them.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);

@@ -1,61 +1,74 @@
 package io.ternmq.cluster.raft;
 
-import io.ternmq.cluster.peer.KeptSignal;
 import io.ternmq.cluster.replica.CompactBatch;
-import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis' thread that sends entries to one follower. It owns one {@link AppendCall} at a time. */
+/** Ratis' thread that sends entries to one follower. It expands compact entries for an older follower. */
 final class FollowerAppender extends GrpcLogAppender {
-    /**
-     * The limit on a request's size once its compact entries are expanded. An older follower receives them expanded,
-     * and accepts requests of at most 15 MB.
-     */
+    /** The limit on a request's size once its compact entries are expanded. A follower accepts at most 15 MB. */
     static final int EXPANDED_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
 
     private static final long NOTHING_TO_SEND_PAUSE_MS = 10;
 
-    private static final ThreadLocal<FollowerAppender> CURRENT = new ThreadLocal<>();
-
     private final AwaitForSignal work = new KeptSignal("appender");
-    private @Nullable AppendCall call;
+    private final Supplier<CompletableFuture<Boolean>> probe;
     private boolean hadNothingToSend;
 
-    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    /** The follower's last response before the current stream; null once its version was asked on this stream. */
+    private volatile @Nullable Timestamp beforeStream;
+
+    private volatile CompletableFuture<Boolean> readsCompactBatches = CompletableFuture.completedFuture(false);
+
+    /** @param probe asks the follower whether it reads compact batches */
+    FollowerAppender(
+            RaftServer.Division server,
+            LeaderState leader,
+            FollowerInfo follower,
+            Supplier<CompletableFuture<Boolean>> probe) {
         super(server, leader, follower);
+        this.probe = probe;
     }
 
     /**
-     * Makes {@code next} the call of this thread's appender, and ends the previous call. After an error, Ratis opens a
-     * new call without closing the old one.
+     * Ratis calls this whenever it drops or opens a stream. The follower may have restarted with another version, so it
+     * gets plain entries until it has been asked again.
      */
-    static void adopt(AppendCall next) {
-        CURRENT.get().replaceCall(next);
-    }
-
-    private void replaceCall(@Nullable AppendCall next) {
-        if (call != null) {
-            call.abandon();
-        }
-        call = next;
-    }
-
     @Override
-    public void run() throws IOException {
-        CURRENT.set(this);
-        try {
-            super.run();
-        } finally {
-            CURRENT.remove();
-            replaceCall(null);
+    public GrpcServicesImpl getServerRpc() {
+        forgetVersion();
+        return GuardedRpc.of(getServer().getRaftServer()).grpc();
+    }
+
+    private void forgetVersion() {
+        readsCompactBatches = CompletableFuture.completedFuture(false);
+        beforeStream = getFollower().getLastRpcResponseTime();
+    }
+
+    /** Asks only a follower that has responded on the current stream, since each question opens a connection. */
+    private boolean readsCompactBatches() {
+        CompletableFuture<Boolean> known = readsCompactBatches;
+        if (known.isCompletedExceptionally()) {
+            forgetVersion();
+            return false;
         }
+        Timestamp before = beforeStream;
+        if (before != null && getFollower().getLastRpcResponseTime().compareTo(before) > 0) {
+            beforeStream = null;
+            readsCompactBatches = probe.get();
+        }
+        return known.isDone() && !known.isCompletedExceptionally() && known.join();
     }
 
     /**
@@ -86,7 +99,21 @@ final class FollowerAppender extends GrpcLogAppender {
             throws RaftLogIOException {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         hadNothingToSend = request == null;
-        return request == null || request.getEntriesCount() <= 1 ? request : limited(request);
+        return readsCompactBatches() || request == null ? request : expanded(limited(request));
+    }
+
+    private static AppendEntriesRequestProto expanded(AppendEntriesRequestProto request) {
+        AppendEntriesRequestProto.Builder plain = request.toBuilder();
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            byte[] data = BackingArray.of(
+                    request.getEntries(i).getStateMachineLogEntry().getLogData());
+            if (CompactBatch.isCompact(data)) {
+                plain.getEntriesBuilder(i)
+                        .getStateMachineLogEntryBuilder()
+                        .setLogData(UnsafeByteOperations.unsafeWrap(new CompactBatch().expand(data)));
+            }
+        }
+        return plain.build();
     }
 
     /** Truncates the request to {@link #EXPANDED_REQUEST_BYTES_MAX}. The remaining entries go into the next request. */

@@ -1,17 +1,13 @@
 package io.ternmq.cluster.raft;
 
 import io.ternmq.cluster.peer.PeerService;
-import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
-import io.ternmq.cluster.storage.VoteFile;
-import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -52,20 +48,12 @@ public final class LogStateMachine extends BaseStateMachine {
         CompletableFuture<AppliedIndex> installSnapshot();
     }
 
-    /**
-     * Ratis' entry cache is evicted after this many bytes. By itself, Ratis evicts a segment only when the next one is
-     * full. Under load, both segments would survive each young GC and cause a full GC every few seconds.
-     */
-    private static final int EVICT_EVERY_BYTES = 1024 * 1024;
-
     private final Replica replica;
     private final AppliedIndexTracker appliedIndexTracker;
     private final PeerService peers;
     private final ClientId own;
     private final Events events;
     private final RaftLogRetention retention = new RaftLogRetention();
-    private RaftServer.@Nullable Division member;
-    private int bytesSinceEviction;
     private volatile long configuredTerm;
     /** The last snapshot index reported to Ratis; never decreases. */
     private volatile long purgedIndex;
@@ -83,17 +71,7 @@ public final class LogStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
-        member = server.getDivision(groupId);
-        RatisThreads.beforeStart(member);
-        useVoteFile(storage, events::failed);
         getLifeCycle().startAndTransition(this::startAfterSnapshot);
-    }
-
-    static void useVoteFile(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
-        var directory =
-                DiskDirectory.open(storage.getStorageDir().getCurrentDir().toPath());
-        RatisThreads.replaceMetadataFile(
-                storage, new VoteFile(directory, storage.getMetadataFile().getMetadata(), onFailure));
     }
 
     private void startAfterSnapshot() {
@@ -152,16 +130,7 @@ public final class LogStateMachine extends BaseStateMachine {
         }
         retention.add(entry.getIndex(), frame.length);
         boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        evictIfDue(frame.length);
         return CompletableFuture.completedFuture(Message.EMPTY);
-    }
-
-    private void evictIfDue(int appliedBytes) {
-        bytesSinceEviction += appliedBytes;
-        if (bytesSinceEviction >= EVICT_EVERY_BYTES && member != null) {
-            bytesSinceEviction = 0;
-            RatisThreads.evictCache(member.getRaftLog());
-        }
     }
 
     /**

@@ -3,7 +3,8 @@ package io.ternmq.cluster.raft;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
-import io.ternmq.cluster.peer.RatisThreads;
+import io.ternmq.cluster.storage.VoteFile;
+import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,8 +26,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class RatisNode {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
     private static final long TRANSFER_MS_MAX = 5_000;
+    private static final long TERM_WRITE_MS_MAX = 5_000;
 
     /** Creates identically configured server builders. */
     @FunctionalInterface
@@ -48,15 +53,12 @@ public final class RatisNode {
     }
 
     private final ClientId clientId = ClientId.randomId();
-    private final AppendTransport transport = new AppendTransport();
+    private final RaftTransport transport = new RaftTransport();
     private final Servers servers;
-    private final boolean monitorsPauses;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable RaftGroupId groupId;
 
-    /** @param monitorsPauses whether to log pauses of the JVM, which takes a thread; one shard of a node suffices */
-    public RatisNode(Servers servers, boolean monitorsPauses) {
-        this.monitorsPauses = monitorsPauses;
+    public RatisNode(Servers servers) {
         this.servers = servers;
     }
 
@@ -65,14 +67,14 @@ public final class RatisNode {
         return clientId;
     }
 
-    public AppendTransport transport() {
+    public RaftTransport transport() {
         return transport;
     }
 
     /** Returns whether all other members are known to read compact batches. */
     public boolean areAllUpgraded() {
         try {
-            return transport.areAllUpgraded(division());
+            return transport.versions().areAllUpgraded(division());
         } catch (IOException | IllegalStateException e) {
             return false;
         }
@@ -80,7 +82,7 @@ public final class RatisNode {
 
     /** Starts the server without a Raft group, so that it can respond to peers. */
     public void listen(RaftPeerId id) throws IOException {
-        start(servers.builder(id));
+        build(servers.builder(id)).start();
     }
 
     /**
@@ -90,18 +92,28 @@ public final class RatisNode {
     public void serve(RaftPeerId id, RaftGroup group) throws IOException {
         groupId = group.getGroupId();
         RaftGroup initial = group.getPeer(id) == null ? RaftGroup.valueOf(group.getGroupId()) : group;
-        start(servers.builder(id).setGroup(initial).setOption(StartupOption.RECOVER));
-        RatisThreads.afterStart(division());
+        RaftServer built = build(servers.builder(id).setGroup(initial).setOption(StartupOption.RECOVER));
+        for (File storage : RaftServerConfigKeys.storageDir(built.getProperties())) {
+            VoteFile.restore(storage.toPath()
+                    .resolve(group.getGroupId().getUuid().toString())
+                    .resolve(RaftStorageDirectory.CURRENT_DIR_NAME));
+        }
+        built.start();
+        copyVote();
     }
 
-    private void start(RaftServer.Builder builder) throws IOException {
+    private RaftServer build(RaftServer.Builder builder) throws IOException {
         RaftServer built = builder.build();
         server = built;
-        RatisThreads.beforeStart(built);
-        transport.attach(built);
-        built.start();
-        if (!monitorsPauses) {
-            RatisThreads.stopPauseMonitor(built);
+        return built;
+    }
+
+    /** Makes the first copy of the term and vote, before a full disk can erase Ratis' own file. */
+    private void copyVote() {
+        try {
+            GuardedRpc.of(required()).guard().storeVote(division());
+        } catch (IOException e) {
+            LOG.debug("The term and vote are not copied; no message leaves until they are", e);
         }
     }
 
@@ -114,7 +126,7 @@ public final class RatisNode {
         if (!reply.isSuccess()) {
             throw new IOException("cluster bootstrap failed: " + reply.getException());
         }
-        RatisThreads.afterStart(division());
+        copyVote();
     }
 
     /** Stops the server; it can be started again. */
@@ -133,10 +145,23 @@ public final class RatisNode {
             // A member whose start failed stays in STARTING; only its server shows the failure.
             return !state.isClosingOrClosed()
                     && state != LifeCycle.State.EXCEPTION
-                    && required().getLifeCycleState() != LifeCycle.State.EXCEPTION;
+                    && required().getLifeCycleState() != LifeCycle.State.EXCEPTION
+                    && !hasAbandonedElection(division());
         } catch (IOException | IllegalStateException e) {
             return false;
         }
+    }
+
+    /** A candidate that could not write its new term stays a candidate, and never starts another election. */
+    private static boolean hasAbandonedElection(RaftServer.Division member) throws IOException {
+        DivisionInfo info = member.getInfo();
+        return info.isCandidate()
+                && info.getCurrentTerm()
+                        > member.getRaftStorage()
+                                .getMetadataFile()
+                                .getMetadata()
+                                .getTerm()
+                && info.getRoleInfoProto().getRoleElapsedTimeMs() > TERM_WRITE_MS_MAX;
     }
 
     public boolean isStarted() {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
@@ -90,16 +91,17 @@ public final class PeerEndpoint {
             responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
         PeerRpc.register(responses, parameters, PeerStreams.service(local.host()::acceptStream));
-        local.ratis().transport().register(parameters);
+        RaftProperties properties = RatisSettings.server(
+                storage,
+                settings.own().peerAddress(),
+                settings.electionTimeoutMs(),
+                Runtime.getRuntime().maxMemory(),
+                state.layout().shards());
+        local.ratis().transport().register(properties, parameters, identity, raft::failed);
 
         server.setParameters(parameters);
         return server.setServerId(id)
-                .setProperties(RatisSettings.server(
-                        storage,
-                        settings.own().peerAddress(),
-                        settings.electionTimeoutMs(),
-                        Runtime.getRuntime().maxMemory(),
-                        state.layout().shards()))
+                .setProperties(properties)
                 .setStateMachineRegistry(group -> new LogStateMachine(
                         replica,
                         local.appliedIndex(),

@@ -62,7 +62,7 @@ public final class RaftStorageFiles {
     @Nullable
     public String findCorruption() throws IOException {
         for (Path file : voteFiles()) {
-            if (Files.size(file) == 0) { // earlier versions left the file empty on a full disk
+            if (Files.size(file) == 0 && !VoteFile.hasCopy(file)) { // Ratis empties the file on a full disk
                 return file + " is empty";
             }
         }

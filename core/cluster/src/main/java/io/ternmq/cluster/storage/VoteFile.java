@@ -2,46 +2,51 @@ package io.ternmq.cluster.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.Consumer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the current term and vote to {@code raft-meta}, in Ratis' format. Ratis' own writer replaces the file even
- * after a failed write, so a full disk erases the term and the vote. It also does not fsync the directory, so a power
- * cut could let the node vote twice in one term. Thread-safe.
+ * Keeps a durable copy of the term and vote next to Ratis' {@code raft-meta}, in the same format. Ratis replaces its
+ * file even after a failed write, so a full disk erases the term and the vote. It also does not fsync the directory, so
+ * a power cut could let the node vote twice in one term. Thread-safe.
  */
-public final class VoteFile implements RaftStorageMetadataFile {
+public final class VoteFile {
     static final String NAME = "raft-meta";
-    private static final String TEMPORARY = NAME + ".tmp";
+    static final String COPY = NAME + ".copy";
+    private static final String TEMPORARY = COPY + ".tmp";
+    private static final int FILE_BYTES_MAX = 4096;
 
     private final LogDirectory directory;
     private final Consumer<IOException> onFailure;
-    private RaftStorageMetadata stored;
+    private @Nullable RaftStorageMetadata stored;
 
     /** @param onFailure must stop replication, because Ratis would continue in a term that is not on disk */
-    public VoteFile(LogDirectory directory, RaftStorageMetadata stored, Consumer<IOException> onFailure) {
+    public VoteFile(LogDirectory directory, Consumer<IOException> onFailure) throws IOException {
         this.directory = directory;
-        this.stored = stored;
         this.onFailure = onFailure;
+        directory.fsync(); // the previous process may have been killed between its rename and its fsync
+        this.stored = read(directory, COPY);
     }
 
-    @Override
-    public synchronized RaftStorageMetadata getMetadata() {
-        return stored;
-    }
-
-    @Override
-    public synchronized void persist(RaftStorageMetadata metadata) throws IOException {
-        if (metadata.equals(stored)) {
+    /** Returns once this term and vote, or later ones, are on disk. */
+    public synchronized void store(RaftStorageMetadata metadata) throws IOException {
+        if (!isLater(metadata, stored)) {
             return;
         }
         try {
@@ -55,6 +60,62 @@ public final class VoteFile implements RaftStorageMetadataFile {
         stored = metadata;
     }
 
+    /**
+     * Replaces Ratis' file with the copy, if that is later or Ratis' file is unreadable. Ratis must not be running.
+     *
+     * @param current the directory with both files, which need not exist
+     */
+    public static void restore(Path current) throws IOException {
+        if (!Files.exists(current.resolve(NAME))) {
+            return;
+        }
+        var directory = DiskDirectory.open(current);
+        RaftStorageMetadata copy = read(directory, COPY);
+        if (copy == null || !isLater(copy, read(directory, NAME))) {
+            return;
+        }
+        // A link needs no space, and the disk may still be full. Neither file is ever changed in place.
+        Path temporary = current.resolve(NAME + ".restored");
+        Files.deleteIfExists(temporary);
+        try {
+            Files.createLink(temporary, current.resolve(COPY));
+        } catch (UnsupportedOperationException | FileSystemException noLinks) {
+            Files.copy(current.resolve(COPY), temporary);
+        }
+        directory.rename(temporary.getFileName().toString(), NAME);
+    }
+
+    /** Returns whether {@link #restore} has a copy for this file of Ratis. */
+    static boolean hasCopy(Path file) throws IOException {
+        return read(DiskDirectory.open(file.resolveSibling("")), COPY) != null;
+    }
+
+    private static boolean isLater(RaftStorageMetadata one, @Nullable RaftStorageMetadata other) {
+        return other == null
+                || one.getTerm() > other.getTerm()
+                || (one.getTerm() == other.getTerm() && hasVote(one) && !hasVote(other));
+    }
+
+    private static boolean hasVote(RaftStorageMetadata metadata) {
+        return !metadata.getVotedFor().toString().isEmpty();
+    }
+
+    /** Returns null if the file is missing or malformed. */
+    private static @Nullable RaftStorageMetadata read(LogDirectory directory, String name) throws IOException {
+        try (StorageFile file = directory.open(name, OpenMode.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), FILE_BYTES_MAX));
+            var properties = new Properties();
+            properties.load(new StringReader(new String(bytes.array(), 0, Math.max(0, file.read(bytes, 0)), UTF_8)));
+            String votedFor = properties.getProperty("votedFor");
+            return votedFor == null
+                    ? null
+                    : RaftStorageMetadata.valueOf(
+                            Long.parseLong(properties.getProperty("term", "")), RaftPeerId.valueOf(votedFor));
+        } catch (NoSuchFileException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
     private void write(RaftStorageMetadata metadata) throws IOException {
         var properties = new Properties();
         properties.setProperty("term", Long.toString(metadata.getTerm()));
@@ -65,7 +126,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
             file.write(ByteBuffer.wrap(text.toString().getBytes(UTF_8)), 0);
             file.fsync();
         }
-        directory.rename(TEMPORARY, NAME);
+        directory.rename(TEMPORARY, COPY);
         directory.fsync();
     }
 }

@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
-import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
@@ -13,21 +13,29 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Real Ratis servers that record the entries they apply. */
 final class RaftTestGroup implements AutoCloseable {
@@ -39,6 +47,8 @@ final class RaftTestGroup implements AutoCloseable {
     private final RaftGroup group;
     private final List<RatisNode> nodes = new ArrayList<>();
     private final List<List<ByteBuffer>> applied = new ArrayList<>();
+    private final List<IOException> failures = new CopyOnWriteArrayList<>();
+    private final Set<Integer> older = new HashSet<>();
     private volatile CompletableFuture<Void> disks = CompletableFuture.completedFuture(null);
 
     RaftTestGroup(Path directory, int count, long electionTimeoutMs) {
@@ -67,23 +77,48 @@ final class RaftTestGroup implements AutoCloseable {
     }
 
     /** Creates the next node without starting it. */
-    RatisNode add(Function<AppendTransport, Parameters> parameters) {
+    RatisNode add() {
         int number = nodes.size();
-        List<ByteBuffer> entries = new CopyOnWriteArrayList<>();
-        applied.add(entries);
-        nodes.add(new RatisNode(
-                id -> RaftServer.newBuilder()
-                        .setServerId(id)
-                        .setParameters(parameters.apply(node(number).transport()))
-                        .setProperties(RatisSettings.server(
-                                directory(number).resolve(RaftStorageFiles.DIRECTORY),
-                                addresses.get(number).peerAddress(),
-                                electionTimeoutMs,
-                                Long.MAX_VALUE,
-                                1))
-                        .setStateMachine(new Recorder(entries)),
-                false));
+        applied.add(new CopyOnWriteArrayList<>());
+        nodes.add(new RatisNode(id -> builder(number)));
         return node(number);
+    }
+
+    /** From its next start on, the node does not serve {@link PeerRpc#APPENDS}, like earlier versions. */
+    void downgrade(int number) {
+        older.add(number);
+    }
+
+    private RaftServer.Builder builder(int number) {
+        RaftProperties properties = RatisSettings.server(
+                directory(number).resolve(RaftStorageFiles.DIRECTORY),
+                addresses.get(number).peerAddress(),
+                electionTimeoutMs,
+                Long.MAX_VALUE,
+                1);
+        var parameters = new Parameters();
+        PeerRpc.register(Map.of(), parameters);
+        if (older.contains(number)) {
+            GrpcConfigKeys.Server.setServicesCustomizer(
+                    parameters, (server, types) -> server.intercept(new WithoutVersion()));
+        }
+        node(number).transport().register(properties, parameters, null, failures::add);
+        return RaftServer.newBuilder()
+                .setServerId(id(number))
+                .setParameters(parameters)
+                .setProperties(properties)
+                .setStateMachine(new Recorder(applied(number)));
+    }
+
+    /** Returns the directory of the node's Raft log, term and vote. */
+    Path current(int number) {
+        return directory(number)
+                .resolve(RaftStorageFiles.DIRECTORY)
+                .resolve(group.getGroupId().getUuid() + "/current");
+    }
+
+    List<IOException> failures() {
+        return failures;
     }
 
     RatisNode node(int number) {
@@ -130,17 +165,24 @@ final class RaftTestGroup implements AutoCloseable {
         }
     }
 
+    private static final class WithoutVersion implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            String method = call.getMethodDescriptor().getFullMethodName();
+            if (!method.equals(PeerRpc.APPENDS.descriptor().getFullMethodName())) {
+                return next.startCall(call, headers);
+            }
+            call.close(Status.UNIMPLEMENTED, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+    }
+
     private final class Recorder extends BaseStateMachine {
         private final List<ByteBuffer> entries;
 
         Recorder(List<ByteBuffer> entries) {
             this.entries = entries;
-        }
-
-        @Override
-        public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
-            super.initialize(server, groupId, storage);
-            RatisThreads.beforeStart(server.getDivision(groupId));
         }
 
         @Override

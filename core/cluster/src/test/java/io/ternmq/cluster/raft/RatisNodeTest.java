@@ -6,16 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
-import io.ternmq.cluster.storage.VoteFile;
 import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -27,6 +29,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +42,7 @@ class RatisNodeTest {
     private final NodeAddress address = new NodeAddress("127.0.0.1", FreePorts.take()).clientAddress();
     private final RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), NodeMembership.peer("n0", address));
     private final List<RaftStorageMetadata> atStart = new CopyOnWriteArrayList<>();
+    private volatile boolean blocksVotes;
 
     @TempDir
     private Path directory;
@@ -75,12 +79,11 @@ class RatisNodeTest {
     }
 
     @Test
-    void ratisStoresItsVoteInOurFileAndReadsItAtTheNextStart() throws Exception {
+    void ratisReadsItsVoteAtTheNextStart() throws Exception {
         RatisNode node = singleNode();
         try {
             node.serve(ID, group);
             await().atMost(PATIENCE).until(() -> node.division().getInfo().isLeader());
-            assertThat(node.division().getRaftStorage().getMetadataFile()).isInstanceOf(VoteFile.class);
             node.close();
 
             node.serve(ID, group);
@@ -106,22 +109,45 @@ class RatisNodeTest {
         }
     }
 
-    private RatisNode singleNode() {
-        return new RatisNode(
-                id -> RaftServer.newBuilder()
-                        .setServerId(id)
-                        .setProperties(
-                                RatisSettings.server(directory, address.peerAddress(), SILENT_MS, Long.MAX_VALUE, 1))
-                        .setStateMachine(new WithVoteFile()),
-                false);
+    @Test
+    @Tag("slow")
+    void aCandidateThatCouldNotWriteItsTermIsNotRunning() throws Exception {
+        RatisNode node = singleNode();
+        try {
+            blocksVotes = true;
+            node.serve(ID, group);
+
+            await().atMost(PATIENCE).until(() -> !node.isRunning());
+            assertThat(node.division().getInfo().isCandidate()).isTrue();
+        } finally {
+            node.close();
+        }
     }
 
-    private final class WithVoteFile extends BaseStateMachine {
+    private RatisNode singleNode() {
+        return new RatisNode(id -> {
+            RaftProperties properties =
+                    RatisSettings.server(directory, address.peerAddress(), SILENT_MS, Long.MAX_VALUE, 1);
+            var parameters = new Parameters();
+            PeerRpc.register(Map.of(), parameters);
+            new RaftTransport().register(properties, parameters, null, failure -> {});
+            return RaftServer.newBuilder()
+                    .setServerId(id)
+                    .setProperties(properties)
+                    .setParameters(parameters)
+                    .setStateMachine(new VoteRecorder());
+        });
+    }
+
+    private final class VoteRecorder extends BaseStateMachine {
         @Override
         public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
             super.initialize(server, groupId, storage);
             atStart.add(storage.getMetadataFile().getMetadata());
-            LogStateMachine.useVoteFile(storage, failure -> {});
+            if (blocksVotes) {
+                Files.createDirectory(
+                        storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta.tmp"));
+            }
         }
     }
 }

@@ -16,7 +16,7 @@ class StartingNodeTest {
     void aStatusRequestBeforeTheFirstElectionFailsWithTheReason(@TempDir Path directory) throws IOException {
         try (var group = new RaftTestGroup(directory, 2, ELECTION_TIMEOUT_MS);
                 var peers = new Peers(group.group(), null, RESPONSE_TIMEOUT_MS)) {
-            group.add(AppendTransportTest::current);
+            group.add();
             group.serve(0);
 
             assertThatIOException()

@@ -1,4 +1,4 @@
-package io.ternmq.cluster.peer;
+package io.ternmq.cluster.raft;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -8,10 +8,10 @@ import org.apache.ratis.util.AwaitForSignal;
  * Wakes one Ratis thread, even if the signal arrives just before that thread begins to wait. Ratis' own class drops
  * such a signal, which delays an entry until the wait times out. Thread-safe.
  */
-public final class KeptSignal extends AwaitForSignal {
+final class KeptSignal extends AwaitForSignal {
     private final Semaphore signals = new Semaphore(0);
 
-    public KeptSignal(String name) {
+    KeptSignal(String name) {
         super(name);
     }
 

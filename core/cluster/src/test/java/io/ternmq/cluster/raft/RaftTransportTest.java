@@ -1,15 +1,15 @@
 package io.ternmq.cluster.raft;
 
+import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.replica.CompactBatch;
 import io.ternmq.cluster.replica.SampleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Map;
-import org.apache.ratis.conf.Parameters;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -18,30 +18,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AppendTransportTest {
+class RaftTransportTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
-
-    static Parameters current(AppendTransport transport) {
-        Parameters parameters = older(transport);
-        transport.register(parameters);
-        return parameters;
-    }
-
-    /** Like earlier versions, serves neither {@link PeerRpc#APPENDS} nor append connections. */
-    private static Parameters older(AppendTransport transport) {
-        var parameters = new Parameters();
-        PeerRpc.register(Map.of(), parameters);
-        return parameters;
-    }
 
     @Test
     @Tag("slow")
     void anOlderNodeThatWasDownGetsThePlainFormOfCompactEntries(@TempDir Path directory) throws IOException {
         byte[] compact = SampleBatches.compact(1, 2_000);
         try (var group = new RaftTestGroup(directory, 3, ELECTION_TIMEOUT_MS)) {
-            group.add(AppendTransportTest::current);
-            group.add(AppendTransportTest::current);
-            group.add(AppendTransportTest::older);
+            group.add();
+            group.add();
+            group.add();
+            group.downgrade(2);
             group.serve(0);
             group.serve(1);
             group.replicate(compact);
@@ -54,6 +42,47 @@ class AppendTransportTest {
             assertThat(group.applied(2)).doesNotContain(ByteBuffer.wrap(compact));
             assertThat(group.node(0).areAllUpgraded()).isFalse();
             assertThat(group.node(1).areAllUpgraded()).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerGetsCompactEntriesOnlyUntilItRestartsWithAnOlderVersion(@TempDir Path directory) throws IOException {
+        try (var group = new RaftTestGroup(directory, 3, ELECTION_TIMEOUT_MS)) {
+            for (int i = 0; i < 3; i++) {
+                group.add();
+                group.serve(i);
+            }
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            IntStream.range(0, 3).anyMatch(i -> group.node(i).areAllUpgraded()));
+            int follower = group.node(0).areAllUpgraded() ? 1 : 0;
+            group.node(follower).close();
+            byte[] compact = SampleBatches.compact(1, 2_000);
+            group.replicate(compact);
+
+            group.downgrade(follower);
+            group.serve(follower);
+
+            group.awaitApplied(follower, SampleBatches.plain(1, 2_000));
+            assertThat(group.applied(follower)).doesNotContain(ByteBuffer.wrap(compact));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aCandidateWritesItsOwnVoteBeforeItAsksForOthers(@TempDir Path directory) throws IOException {
+        try (var group = new RaftTestGroup(directory, 2, ELECTION_TIMEOUT_MS)) {
+            for (int i = 0; i < 2; i++) {
+                group.add();
+                group.serve(i);
+            }
+            group.replicate(new byte[] {1});
+
+            assertThat(IntStream.range(0, 2))
+                    .anySatisfy(i -> assertThat(group.current(i).resolve("raft-meta.copy"))
+                            .content()
+                            .contains("votedFor=" + RaftTestGroup.id(i)));
         }
     }
 

@@ -4,15 +4,15 @@ import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.cluster.peer.KeptSignal;
-import io.ternmq.cluster.peer.RatisThreads;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,11 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs real Ratis servers, so that an upgrade of Ratis that breaks {@link RatisThreads} is noticed here. */
 @Tag("slow")
-class RatisThreadsTest {
-    private static final String OWN_THREADS =
-            ".*-(FollowerState|LeaderStateImpl|LogAppenderDaemon|SegmentedRaftLogWorker|StateMachineUpdater)";
+class FollowerAppenderTest {
     private static final int ENTRY_COUNT = 24;
     private static final int ENTRY_BYTES = 512 * 1024;
 
@@ -41,7 +38,7 @@ class RatisThreadsTest {
     }
 
     @Test
-    void entriesOfSeveralSegmentsAreReplicatedInOrderWithoutThePoolsOfRatis() throws Exception {
+    void entriesOfSeveralSegmentsAreReplicatedInOrder() throws Exception {
         start(2, 1_000);
         for (int i = 0; i < ENTRY_COUNT; i++) {
             group.replicate(entry(i));
@@ -53,17 +50,9 @@ class RatisThreadsTest {
                     .containsExactlyElementsOf(
                             IntStream.range(0, ENTRY_COUNT).boxed().toList());
         }
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                        .extracting(Thread::getName)
-                        .noneMatch(name -> name.matches("timer[1-9]"))
-                        .filteredOn(name -> name.startsWith("shared"))
-                        .isNotEmpty()
-                        .allMatch(name -> name.matches(OWN_THREADS)));
 
         close();
         for (int i = 0; i < 2; i++) {
-            // Ratis verifies each entry with its own implementation of the checksum.
             assertThat(new RaftStorageFiles(group.directory(i)).entriesAfter(-1))
                     .extracting(entry -> entry.getStateMachineLogEntry()
                             .getLogData()
@@ -103,20 +92,26 @@ class RatisThreadsTest {
         group.awaitApplied(1, entry(0));
         var leader = group.node(group.node(0).division().getInfo().isLeader() ? 0 : 1)
                 .division();
-        Object role = RatisThreads.read(leader, "role", Object.class);
-        Object state =
-                RatisThreads.read(role, "leaderState", AtomicReference.class).get();
+        Object role = field(leader, "role");
+        Object state = ((AtomicReference<?>) field(role, "leaderState")).get();
         var running = (FollowerAppender)
-                RatisThreads.read(state, "senders", Iterable.class).iterator().next();
-        var withoutStream = new FollowerAppender(leader, running.getLeaderState(), running.getFollower());
+                ((Iterable<?>) field(state, "senders")).iterator().next();
+        var withoutStream =
+                new FollowerAppender(leader, running.getLeaderState(), running.getFollower(), CompletableFuture::new);
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->
                         withoutStream.newAppendEntriesRequest(0, false) == null && withoutStream.getWaitTimeMs() > 0);
     }
 
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
     @Test
-    void theThreadThatAppliesEntriesWaitsOnASignalThatIsNeverLost() throws Exception {
+    void anAppenderWaitsOnASignalThatIsNeverLost() throws Exception {
         start(2, 1_000);
         var signal = new KeptSignal("early");
         signal.signal();
@@ -125,7 +120,7 @@ class RatisThreadsTest {
         assertThat(signal.await(0, TimeUnit.SECONDS)).isFalse();
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().entrySet())
-                        .filteredOn(thread -> thread.getKey().getName().matches("shared.*-StateMachineUpdater"))
+                        .filteredOn(thread -> thread.getKey().getName().matches("shared.*-LogAppenderDaemon"))
                         .isNotEmpty()
                         .allSatisfy(thread -> assertThat(thread.getValue())
                                 .extracting(StackTraceElement::getClassName)
@@ -151,7 +146,7 @@ class RatisThreadsTest {
     private void start(int count, long electionTimeoutMs) throws IOException {
         group = new RaftTestGroup(directory, count, electionTimeoutMs);
         for (int i = 0; i < count; i++) {
-            group.add(AppendTransportTest::current);
+            group.add();
         }
         group.node(0).listen(RaftTestGroup.id(0));
         for (int i = 1; i < count; i++) {

@@ -1,0 +1,175 @@
+package io.ternmq.cluster.raft;
+
+import io.ternmq.cluster.storage.VoteFile;
+import io.ternmq.log.storage.DiskDirectory;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the rules of Raft that Ratis can break when a disk is slow or full, or when the power fails. Thread-safe.
+ *
+ * <ul>
+ *   <li>No confirmation leaves in a past term.
+ *   <li>An entry is confirmed only once it is on disk, even if the leader has sent it twice.
+ *   <li>A vote counts every accepted entry, and a past leader's entries never overwrite its successor's.
+ *   <li>The term and vote are on disk before a message that depends on them leaves.
+ * </ul>
+ */
+final class RaftGuard {
+    private static final RaftPeerId NO_VOTE = RaftStorageMetadata.getDefault().getVotedFor();
+
+    private final RaftServer server;
+    private final Consumer<IOException> onFailure;
+
+    /**
+     * Ratis checks a request's term under its own lock, but appends the entries after releasing it. An append holds
+     * this lock exclusively for both steps. Votes share it, because a vote can wait for this node's own election.
+     */
+    private final ReadWriteLock appending = new ReentrantReadWriteLock();
+
+    /** Completes once all accepted entries are on disk. Stays failed after a failed write, as Ratis' log does. */
+    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+
+    /** Cached, because a server has only one Raft group in its lifetime. */
+    private @Nullable VoteFile voteFile;
+
+    /** @param onFailure called if entries, or the term and vote, cannot be written */
+    RaftGuard(RaftServer server, Consumer<IOException> onFailure) {
+        this.server = server;
+        this.onFailure = onFailure;
+    }
+
+    /** Returns the server as the transport must see it: AppendEntries and RequestVote pass through this guard. */
+    RaftServer guardedServer() {
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                (proxy, method, arguments) -> dispatch(method, arguments));
+    }
+
+    private @Nullable Object dispatch(Method method, Object @Nullable [] arguments) throws Throwable {
+        Object request = arguments == null ? null : arguments[0];
+        if (request instanceof AppendEntriesRequestProto append) {
+            return append(append); // gRPC calls only the asynchronous method
+        }
+        if (request instanceof RequestVoteRequestProto vote) {
+            return vote(vote);
+        }
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RequestVoteReplyProto reply;
+        appending.readLock().lock();
+        try {
+            reply = server.requestVote(request);
+        } finally {
+            appending.readLock().unlock();
+        }
+        storeVote(member(request.getServerRequest()));
+        return reply;
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                request.getEntriesCount() == 0 ? server.appendEntriesAsync(request) : appendInOrder(request);
+        if (reply.isCompletedExceptionally()) {
+            return reply;
+        }
+        RaftServer.Division member = member(request.getServerRequest());
+        storeVote(member);
+        long leaderTerm = request.getLeaderTerm();
+        return reply.thenApply(unchecked -> checked(unchecked, leaderTerm, member));
+    }
+
+    /** Ratis confirms a resent entry at once if it is in memory, so each reply also waits for all earlier writes. */
+    private CompletableFuture<AppendEntriesReplyProto> appendInOrder(AppendEntriesRequestProto request)
+            throws IOException {
+        appending.writeLock().lock();
+        try {
+            CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+            if (reply.isCompletedExceptionally()) {
+                return reply;
+            }
+            RaftServer.Division member = member(request.getServerRequest());
+            CompletableFuture<AppendEntriesReplyProto> ordered = reply.thenCombine(written, (own, earlier) -> own);
+            written = ordered;
+            return ordered.whenComplete((done, failure) -> {
+                if (failure != null && member.getInfo().isAlive()) {
+                    onFailure.accept(IOUtils.asIOException(failure));
+                }
+            });
+        } finally {
+            appending.writeLock().unlock();
+        }
+    }
+
+    private static AppendEntriesReplyProto checked(
+            AppendEntriesReplyProto reply, long leaderTerm, RaftServer.Division member) {
+        if (reply.getResult() != AppendResult.SUCCESS) {
+            return reply;
+        }
+        long flushIndex = member.getRaftLog().getFlushIndex();
+        long term = member.getInfo().getCurrentTerm();
+        if (term > leaderTerm) {
+            return reply.toBuilder()
+                    .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                    .setResult(AppendResult.NOT_LEADER)
+                    .setTerm(term)
+                    .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                    .build();
+        }
+        if (reply.getMatchIndex() > flushIndex) {
+            throw new IllegalStateException(
+                    "Raft entry " + reply.getMatchIndex() + " is not on disk yet; the leader must send it again");
+        }
+        return reply;
+    }
+
+    RaftServer.Division member(RaftRpcRequestProto request) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+    }
+
+    /** Makes the member's term and vote durable. Writes only if they have changed. */
+    void storeVote(RaftServer.Division member) throws IOException {
+        long term = member.getInfo().getCurrentTerm();
+        RaftStorageMetadata stored = member.getRaftStorage().getMetadataFile().getMetadata();
+        // If Ratis has not written the current term, it has not announced a vote in that term either.
+        voteFile(member).store(stored.getTerm() >= term ? stored : RaftStorageMetadata.valueOf(term, NO_VOTE));
+    }
+
+    private synchronized VoteFile voteFile(RaftServer.Division member) throws IOException {
+        if (voteFile == null) {
+            voteFile = new VoteFile(
+                    DiskDirectory.open(member.getRaftStorage()
+                            .getStorageDir()
+                            .getCurrentDir()
+                            .toPath()),
+                    onFailure);
+        }
+        return voteFile;
+    }
+}

@@ -1,0 +1,103 @@
+package io.ternmq.cluster.raft;
+
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.peer.PeerRpc;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis' gRPC transport, with a {@link RaftGuard} between it and the server, and with {@link FollowerAppender}s. It is
+ * plugged in as a user-defined {@link RpcType}. Thread-safe.
+ */
+public final class RaftTransport {
+    /** The version of the compact batch. */
+    private static final String VERSION = "1";
+
+    private static final String PARAMETER = "ternmq.transport";
+
+    private final FollowerVersions versions = new FollowerVersions();
+
+    RaftTransport() {}
+
+    /**
+     * Makes the server that is built with these properties and parameters use this transport. Call after all other
+     * changes to the parameters.
+     *
+     * @param identity the local TLS identity; null without inter-node TLS
+     * @param onFailure must stop replication, because a write has failed
+     */
+    public void register(
+            RaftProperties properties,
+            Parameters parameters,
+            @Nullable NodeIdentity identity,
+            Consumer<IOException> onFailure) {
+        GrpcServices.Customizer others = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, types) -> others.customize(builder, types)
+                        .addService(PeerRpc.APPENDS.serviceDefinition(none -> VERSION)));
+        RaftConfigKeys.Rpc.setType(properties, new Type());
+        parameters.put(PARAMETER, new Factory(new GrpcFactory(parameters), identity, onFailure), Factory.class);
+    }
+
+    FollowerVersions versions() {
+        return versions;
+    }
+
+    /** Ratis creates this class by its name. */
+    public static final class Type implements RpcType {
+        @Override
+        public String name() {
+            return Type.class.getName();
+        }
+
+        @Override
+        public RpcFactory newFactory(Parameters parameters) {
+            return parameters.getNonNull(PARAMETER, Factory.class);
+        }
+    }
+
+    private final class Factory implements ServerFactory {
+        private final GrpcFactory grpc;
+        private final @Nullable NodeIdentity identity;
+        private final Consumer<IOException> onFailure;
+
+        Factory(GrpcFactory grpc, @Nullable NodeIdentity identity, Consumer<IOException> onFailure) {
+            this.grpc = grpc;
+            this.identity = identity;
+            this.onFailure = onFailure;
+        }
+
+        @Override
+        public RpcType getRpcType() {
+            return new Type();
+        }
+
+        @Override
+        public RaftServerRpc newRaftServerRpc(RaftServer server) {
+            var guard = new RaftGuard(server, onFailure);
+            return new GuardedRpc((GrpcServicesImpl) grpc.newRaftServerRpc(guard.guardedServer()), guard);
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division member, LeaderState leader, FollowerInfo follower) {
+            return new FollowerAppender(member, leader, follower, () -> versions.probe(follower.getPeer(), identity));
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.ternmq.cluster.raft;
+
+import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.rpc.PeerChannels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plays the two other members of a real follower. */
+class RaftGuardTest {
+    private static final long ELECTION_TIMEOUT_MS = 600_000;
+    private static final int LEADER = 1;
+    private static final int CANDIDATE = 2;
+
+    private RaftTestGroup group;
+    private RatisNode follower;
+    private ManagedChannel channel;
+    private CompletableFuture<Void> disk = new CompletableFuture<>();
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        group = new RaftTestGroup(directory, 3, ELECTION_TIMEOUT_MS);
+        follower = group.add();
+        serve();
+    }
+
+    private void serve() throws IOException {
+        group.serve(0);
+        channel = PeerChannels.builder(NodeMembership.address(group.group().getPeer(RaftTestGroup.id(0))), null)
+                .build();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        disk.complete(null);
+        channel.shutdownNow();
+        group.close();
+    }
+
+    @Test
+    void noConfirmationLeavesInAPastTerm() {
+        disk = group.hangDisks();
+        var leader = new Leader(LEADER, 1);
+        leader.send(0, 0);
+        leader.send(1, 1);
+        leader.awaitAccepted();
+
+        boolean unused = requestVote(CANDIDATE, 2, 0);
+        disk.complete(null);
+
+        assertThat(leader.awaitReplies(2)).allSatisfy(reply -> {
+            assertThat(reply.getResult()).isEqualTo(AppendResult.NOT_LEADER);
+            assertThat(reply.getTerm()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void aVoteCountsTheEntriesThatWaitForTheDisk() {
+        disk = group.hangDisks();
+        var leader = new Leader(LEADER, 1);
+        leader.send(0, 0);
+        leader.send(1, 1);
+        leader.awaitAccepted();
+
+        assertThat(requestVote(CANDIDATE, 2, 0)).isFalse();
+        assertThat(requestVote(CANDIDATE, 3, 1)).isTrue();
+    }
+
+    @Test
+    void aLongerRequestThatRepeatsAnUnwrittenOneIsStoredBeforeItIsConfirmed() throws IOException {
+        disk = group.hangDisks();
+        var leader = new Leader(LEADER, 1);
+        leader.send(0, 0);
+        leader.send(0, 1);
+        leader.awaitAccepted();
+        assertThat(leader.replies).isEmpty();
+
+        disk.complete(null);
+
+        assertThat(leader.awaitReplies(2))
+                .extracting(AppendEntriesReplyProto::getMatchIndex)
+                .containsExactly(0L, 1L);
+        assertThat(follower.division().getRaftLog().getFlushIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void anEntryThatIsResentOnANewStreamIsConfirmedOnlyOnceItIsOnDisk() {
+        disk = group.hangDisks();
+        var first = new Leader(LEADER, 1);
+        first.send(0, 0);
+        first.awaitAccepted();
+        var second = new Leader(LEADER, 1);
+        second.send(0, 0);
+        second.awaitAccepted();
+        await().atMost(PATIENCE).during(Duration.ofMillis(200)).until(second.replies::isEmpty);
+
+        disk.complete(null);
+
+        assertThat(second.awaitReplies(1).get(0).getResult()).isEqualTo(AppendResult.SUCCESS);
+    }
+
+    @Test
+    void aVoteIsRememberedAfterAFullDiskHasEmptiedTheFileOfRatis() throws IOException {
+        assertThat(requestVote(CANDIDATE, 5, 0)).isTrue();
+        close();
+        Files.writeString(group.current(0).resolve("raft-meta"), "");
+
+        serve();
+
+        assertThat(requestVote(LEADER, 5, 0)).isFalse();
+        assertThat(requestVote(LEADER, 6, 0)).isTrue();
+    }
+
+    @Test
+    void aVoteThatCannotBeWrittenDoesNotLeaveAndIsReported() throws IOException {
+        Files.createDirectory(group.current(0).resolve("raft-meta.copy.tmp"));
+
+        assertThatThrownBy(() -> requestVote(CANDIDATE, 5, 0)).isInstanceOf(StatusRuntimeException.class);
+
+        assertThat(group.failures()).hasSize(1);
+    }
+
+    private boolean requestVote(int candidate, long term, long lastIndex) {
+        return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(from(candidate))
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(
+                                TermIndexProto.newBuilder().setTerm(1).setIndex(lastIndex))
+                        .build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    private RaftRpcRequestProto.Builder from(int member) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(RaftTestGroup.id(member).toByteString())
+                .setReplyId(RaftTestGroup.id(0).toByteString())
+                .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(group.group().getGroupId()));
+    }
+
+    /** One stream of a leader. */
+    private final class Leader implements StreamObserver<AppendEntriesReplyProto> {
+        private final List<AppendEntriesReplyProto> replies = new CopyOnWriteArrayList<>();
+        private final CompletableFuture<Void> heartbeat = new CompletableFuture<>();
+        private final StreamObserver<AppendEntriesRequestProto> requests;
+        private final int member;
+        private final long term;
+
+        Leader(int member, long term) {
+            this.member = member;
+            this.term = term;
+            this.requests = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(this);
+        }
+
+        void send(long firstIndex, long lastIndex) {
+            var request = AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(from(member))
+                    .setLeaderTerm(term)
+                    .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+            if (firstIndex > 0) {
+                request.setPreviousLog(TermIndexProto.newBuilder().setTerm(term).setIndex(firstIndex - 1));
+            }
+            for (long index = firstIndex; index <= lastIndex; index++) {
+                request.addEntries(LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(index)
+                        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                                .setClientId(ClientId.emptyClientId().toByteString())
+                                .setCallId(index)));
+            }
+            requests.onNext(request.build());
+        }
+
+        /** A stream's requests are handled in order, and the reply to a heartbeat does not wait for the disk. */
+        void awaitAccepted() {
+            send(0, -1);
+            await().atMost(PATIENCE).until(heartbeat::isDone);
+            heartbeat.join();
+        }
+
+        List<AppendEntriesReplyProto> awaitReplies(int count) {
+            await().atMost(PATIENCE).until(() -> replies.size() == count);
+            return replies;
+        }
+
+        @Override
+        public void onNext(AppendEntriesReplyProto reply) {
+            if (reply.getIsHearbeat()) {
+                heartbeat.complete(null);
+            } else {
+                replies.add(reply);
+            }
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            heartbeat.completeExceptionally(cause);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+}
