@@ -21,6 +21,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.retention.Purge;
@@ -297,8 +298,12 @@ public final class DeadLetters extends Redrives {
                     outcome -> Purge.of(topic.name(), shard.shard().queues(), outcome));
             return before;
         }
-        boolean unused = shard.<Boolean>execute(outcome -> StateCommands.deleteTopic(topic.name(), outcome));
-        boolean unusedToo = shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key(topic), outcome));
+        // One command, because marks that outlive their topic could hide the next dead letters.
+        shard.change(decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            StateCommands.deleteTopic(decision, topic.name());
+            decision.state().settings().decideDelete(key(topic)).ifPresent(decision::append);
+        });
         return before;
     }
 

@@ -16,12 +16,15 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +101,28 @@ class DeadLettersTest {
                         .items())
                 .extracting(letter -> letter.message().offset())
                 .containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aPurgeDeletesTheTopicAndItsMarksInOneCommit() {
+        String topic = Names.deadLetterTopic(GROUP);
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        call(admin -> admin.topics().put(TopicConfig.of(topic, 1)));
+        send(topic, Map.of(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "orders"), 10);
+        redrive(0L);
+        // The listener runs during the commit that deletes the topic, so its read precedes any later command.
+        var hasMarks = new CompletableFuture<Boolean>();
+        var marks = new SettingKey("TERN_DLQ_REDRIVEN", topic + "/broker/0");
+        assertThat(shard.catalog().setting(marks)).isNotNull();
+        shard.catalog().addTopicListener(name -> {
+            boolean unused = shard.submit(StateCommand.read(
+                    Outcome.ignored(),
+                    decision -> hasMarks.complete(decision.state().settings().get(marks) != null)));
+        });
+
+        call(admin -> admin.deadLetters().purge(GROUP));
+
+        assertThat(hasMarks).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(false);
     }
 
     private void redrive(Long... offsets) {

@@ -32,8 +32,8 @@ public final class CatalogPages {
         this.catalog = catalog;
     }
 
-    /** @param status this node's status */
-    ByteBuffer respond(ByteBuffer request, NodeStatus status) {
+    /** @param serves whether this node is the leader and serves clients */
+    ByteBuffer respond(ByteBuffer request, boolean serves) {
         int offset = (int) request.getLong();
         long knownVersion = request.getLong();
         long copiedBytes = request.getLong();
@@ -43,7 +43,7 @@ public final class CatalogPages {
         boolean isWanted = offset == 0 ? knownVersion != version : knownVersion == version;
         int end = isWanted ? Math.min(image.length, offset + PeerRequest.BYTES_MAX) : offset;
         byte[] bytes = isWanted && offset >= 0 && offset < end ? Arrays.copyOfRange(image, offset, end) : new byte[0];
-        return new CatalogPage(status.serves(), position, version, image.length, bytes).encode();
+        return new CatalogPage(serves, position, version, image.length, bytes).encode();
     }
 
     /** Returns the log position that the image reflects. */

@@ -62,7 +62,7 @@ public final class PeerService {
                 case LOG -> log(request.getLong());
                 case CHECKPOINT -> checkpoint(request.getLong());
                 case HAND_OVER -> transferLeadership(request);
-                case CATALOG -> catalog.respond(request, status.get());
+                case CATALOG -> catalog.respond(request, status.get().serves());
                 case MESSAGES -> messages().next(request);
                 case MESSAGES_AT -> messages().at(request);
             };

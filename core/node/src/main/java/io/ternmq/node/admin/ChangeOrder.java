@@ -29,6 +29,16 @@ final class ChangeOrder {
 
     private static final Set<String> AREAS =
             Set.of("topics", "groups", "offsets", "accounts", "keyValues", "settings", "schedules");
+    /** Other areas also have operations that take long, and must not hold a lock. */
+    private static final Set<String> OPERATIONS = Set.of(
+            "deadLetters.purge",
+            "members.setMode",
+            "definitions.load",
+            "alerts.putRule",
+            "alerts.deleteRule",
+            "alerts.putChannel",
+            "alerts.deleteChannel");
+
     private static final int STRIPES = 64;
     private static final long LOCK_S_MAX = 30;
 
@@ -53,7 +63,8 @@ final class ChangeOrder {
 
     static boolean covers(AdminCall call) {
         String name = call.operation().name();
-        return call.operation().audited() != null && AREAS.contains(name.substring(0, name.indexOf('.')));
+        return OPERATIONS.contains(name)
+                || (call.operation().audited() != null && AREAS.contains(name.substring(0, name.indexOf('.'))));
     }
 
     long issueToken() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
@@ -14,6 +15,7 @@ import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.ServerAdmin;
@@ -342,6 +344,26 @@ class NodeAdminTest {
         });
 
         assertThat(owner().topics().get("orders").messages()).isEqualTo(1);
+    }
+
+    @Test
+    void aDelayedChangeOfAnyKindCannotFollowALaterOne() throws IOException {
+        start(1, true);
+        AdminDispatcher.Server leader = led.get(0).service(AdminDispatcher.Server.class);
+        var earliest = new OffsetAdmin.Target("orders", null, OffsetAdmin.Edge.EARLIEST, null, null);
+        List<Function<AdminAreas, ?>> changes = List.of(
+                areas -> areas.topics().put("billing", TWO_PARTITIONS),
+                areas -> areas.groups().remove("billing", true),
+                areas -> areas.offsets().reset("billing", earliest),
+                areas -> areas.deadLetters().purge("billing"),
+                areas -> areas.accounts().delete("billing"),
+                areas -> areas.keyValues().remove("billing", "key"));
+        long delayed = leader.issueToken();
+        owner().groups().put("billing", new GroupAdmin.Change(null, null, null, null, null, null));
+
+        for (Function<AdminAreas, ?> change : changes) {
+            assertRejected(() -> leader.invoke(Principal.OWNER, AdminCall.of(change), delayed), ChangeOrder.FENCED);
+        }
     }
 
     @Test
