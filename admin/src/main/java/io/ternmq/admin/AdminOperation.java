@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record AdminOperation(String name, Method area, Method method) {
     private static final Map<String, AdminOperation> ALL = Arrays.stream(AdminAreas.class.getMethods())
             .flatMap(area -> Arrays.stream(area.getReturnType().getMethods())
-                    .map(method -> new AdminOperation(area.getName() + "." + method.getName(), area, method)))
+                    .map(method -> new AdminOperation(WireNames.of(area) + "." + WireNames.of(method), area, method)))
             .collect(Collectors.toUnmodifiableMap(AdminOperation::name, operation -> operation));
 
     public static Collection<AdminOperation> all() {

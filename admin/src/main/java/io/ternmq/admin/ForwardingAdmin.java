@@ -17,7 +17,7 @@ public abstract class ForwardingAdmin implements AdminAreas {
                 (proxy, method, arguments) -> method.getDeclaringClass() == Object.class
                         ? method.invoke(this, arguments)
                         : invoke(new AdminCall(
-                                AdminOperation.named(name + "." + method.getName()),
+                                AdminOperation.named(name + "." + WireNames.of(method)),
                                 arguments == null ? List.of() : Arrays.asList(arguments)))));
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.node;
 
+import io.ternmq.admin.WireNames;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Readers;
@@ -120,8 +121,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Registers request types that other nodes may send to this node. On the wire, a type is identified by its simple
-     * class name.
+     * Registers request types that other nodes may send to this node. On the wire, a type is identified by its
+     * {@link WireNames name}.
      *
      * @param types {@link ShardRequest} records, or sealed interfaces, which register all the records that implement
      *     them
@@ -132,8 +133,8 @@ public final class Node implements AutoCloseable {
                 register(type.getPermittedSubclasses());
             } else if (!type.isRecord() || !ShardRequest.class.isAssignableFrom(type)) {
                 throw new IllegalArgumentException(type + " (expected: a record that implements ShardRequest)");
-            } else if (requestTypes.computeIfAbsent(type.getSimpleName(), name -> type) != type) {
-                throw new IllegalArgumentException(type + " (expected: a simple name that no other request has)");
+            } else if (requestTypes.computeIfAbsent(WireNames.of(type), name -> type) != type) {
+                throw new IllegalArgumentException(type + " (expected: a wire name that no other request has)");
             }
         }
     }

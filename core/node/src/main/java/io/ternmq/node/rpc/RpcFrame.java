@@ -24,7 +24,7 @@ sealed interface RpcFrame {
      */
     record Ping(long position) implements RpcFrame {}
 
-    /** @param type the request's simple class name */
+    /** @param type the request's {@linkplain io.ternmq.admin.WireNames name} */
     record Call(long id, String type, byte[] request, String clientId, ForwardedLogin login, HostAddress address)
             implements RpcFrame {}
 

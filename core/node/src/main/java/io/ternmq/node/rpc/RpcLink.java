@@ -1,5 +1,6 @@
 package io.ternmq.node.rpc;
 
+import io.ternmq.admin.WireNames;
 import io.ternmq.broker.account.ForwardedLogin;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
@@ -138,7 +139,7 @@ final class RpcLink implements FrameStream.Listener {
         }
         send(new RpcFrame.Call(
                 call.id,
-                request.getClass().getSimpleName(),
+                WireNames.of(request.getClass()),
                 payload,
                 caller.id(),
                 ForwardedLogin.of(caller.principal()),

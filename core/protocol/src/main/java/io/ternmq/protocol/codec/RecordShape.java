@@ -1,5 +1,6 @@
 package io.ternmq.protocol.codec;
 
+import io.ternmq.admin.WireNames;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -24,8 +25,8 @@ final class RecordShape {
 
     private RecordShape(Class<?> type) {
         List<RecordComponent> components = List.of(type.getRecordComponents());
-        name = type.getSimpleName();
-        names = components.stream().map(RecordComponent::getName).toList();
+        name = WireNames.of(type);
+        names = components.stream().map(WireNames::of).toList();
         types = components.stream().map(RecordComponent::getGenericType).toList();
         accessors = components.stream().map(RecordComponent::getAccessor).toList();
         accessors.forEach(accessor -> accessor.setAccessible(true));

@@ -1,5 +1,6 @@
 package io.ternmq.protocol.codec;
 
+import io.ternmq.admin.WireNames;
 import io.ternmq.protocol.message.HostAddress;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
@@ -127,12 +128,12 @@ final class ValueReader {
 
     private Object text(String value, Class<?> raw) {
         if (raw.isEnum()) {
-            for (Object constant : raw.getEnumConstants()) {
-                if (((Enum<?>) constant).name().equals(value)) {
-                    return constant;
-                }
+            List<String> constants = WireNames.ofConstants(raw);
+            int index = constants.indexOf(value);
+            if (index < 0) {
+                throw malformed("'" + value + "'", "one of " + constants);
             }
-            throw malformed("'" + value + "'", "one of " + Arrays.toString(raw.getEnumConstants()));
+            return raw.getEnumConstants()[index];
         }
         try {
             if (raw == Instant.class) {
@@ -215,7 +216,7 @@ final class ValueReader {
 
     private static @Nullable Class<?> permitted(Class<?> type, String name) {
         if (!type.isSealed()) {
-            return type.isRecord() && type.getSimpleName().equals(name) ? type : null;
+            return type.isRecord() && WireNames.of(type).equals(name) ? type : null;
         }
         for (Class<?> subtype : type.getPermittedSubclasses()) {
             Class<?> found = permitted(subtype, name);

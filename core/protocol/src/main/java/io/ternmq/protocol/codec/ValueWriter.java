@@ -1,5 +1,6 @@
 package io.ternmq.protocol.codec;
 
+import io.ternmq.admin.WireNames;
 import io.ternmq.protocol.message.HostAddress;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ final class ValueWriter {
 
     private static @Nullable Object simplify(@Nullable Object value) {
         if (value instanceof Enum<?> constant) {
-            return constant.name();
+            return WireNames.of(constant);
         } else if (value instanceof Instant || value instanceof Duration) {
             return value.toString();
         } else if (value instanceof Optional<?> optional) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ternmq.admin.WireName;
 import io.ternmq.protocol.message.HostAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,5 +142,40 @@ class RecordCodecTest {
                     .as("case %d: %s", i, thrown)
                     .isTrue();
         }
+    }
+
+    private static final class Released {
+        sealed interface Shape {}
+
+        enum Color {
+            RED,
+            GREEN
+        }
+
+        record Circle(int radius, Color color) implements Shape {}
+    }
+
+    private static final class Renamed {
+        sealed interface Figure {}
+
+        enum Hue {
+            @WireName("GREEN")
+            LIME,
+            RED
+        }
+
+        @WireName("Circle")
+        record Disc(
+                @WireName("radius") int size,
+                @WireName("color") Hue hue) implements Figure {}
+    }
+
+    @Test
+    void aRenameWithDeclaredNamesLeavesTheBytesUnchanged() {
+        var renamed = new Renamed.Disc(7, Renamed.Hue.LIME);
+        byte[] released = RecordCodec.encode(new Released.Circle(7, Released.Color.GREEN));
+
+        assertThat(RecordCodec.encode(renamed)).isEqualTo(released);
+        assertThat(RecordCodec.decode(released, Renamed.Figure.class)).isEqualTo(renamed);
     }
 }
