@@ -141,4 +141,25 @@ class ProducerQuestionsTest {
         }
         shard.close();
     }
+
+    @Test
+    @SuppressWarnings("try") // the broker sends the checks while it is open
+    void aCheckThatFoundNoProducerIsSentWhenTheProducerReturns(@TempDir Path folder) {
+        TurnedClock clock = new TurnedClock(0);
+        Membership membership = new Membership(clock);
+        ShardFixture shard = new ShardFixture(() -> DiskDirectory.open(folder), LogSettings.defaults());
+        shard.topic("orders", 1);
+        Map<String, String> properties = new HashMap<>();
+        HalfRule.preparedBy(properties, "preparer");
+        shard.prepare("orders", 0, "paid", properties);
+        List<String> asked = new CopyOnWriteArrayList<>();
+        try (Broker unusedBroker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
+            shard.advance(TransactionSettings.DEFAULT.timeoutMs());
+
+            membership.joinProducers(
+                    new Member("preparer", "JAVA", 0, new Producer("back", asked::add), Principal.OWNER), "producers");
+            await().atMost(Duration.ofSeconds(25)).until(() -> asked.contains("back"));
+        }
+        shard.close();
+    }
 }

@@ -130,7 +130,7 @@ final class ServerEngine implements Engine {
                 new Bodies(settings.compressionThreshold()),
                 clock,
                 callbacks::executeAll);
-        this.endTransactionClient = new EndTransactionClient(routes, timeoutMs);
+        this.endTransactionClient = new EndTransactionClient(routes, timeoutMs, registration::renewProducers);
         this.replies = new Replies(new Replies.Parts(
                 sendClient, registration, connections, routes, clock, settings.producerGroup(), timeoutMs));
         this.recallClient = new RecallClient(routes, settings.producerGroup(), timeoutMs);

@@ -96,6 +96,7 @@ public final class Broker implements AutoCloseable {
         this.transactionChecks = new TransactionCheckRouter(
                 shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
         shard.transactions().setCheckHook(transactionChecks);
+        membership.addProducerListener(transactionChecks::onProducerJoined);
         this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());
         this.queueOwnership = new QueueOwnership(shard, membership);
         membership.addDepartureListener(queueOwnership::onMemberLeft);

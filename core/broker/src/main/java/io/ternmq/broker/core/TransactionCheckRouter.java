@@ -39,6 +39,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private final OfflineProducers offlineProducers = new OfflineProducers();
+    private final MissedChecks missed = new MissedChecks();
     private final EpochClock clock;
 
     private record Target(Member member, DuplexConnection connection) {}
@@ -55,12 +56,22 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
 
     @Override
     public void send(HalfMessage half) {
-        if (!readers.submit(scratch -> ask(half, scratch))) {
+        submit(half, false);
+    }
+
+    /** Sends the checks that found no producer, so that one that reconnects need not wait for the next interval. */
+    void onProducerJoined(String group) {
+        missed.take(group, clock.time()).forEach(half -> submit(half, true));
+    }
+
+    private void submit(HalfMessage half, boolean isRepeat) {
+        missed.add(half); // before looking for producers, so that none can join unnoticed in between
+        if (!readers.submit(scratch -> ask(half, isRepeat, scratch))) {
             logSkipped(half, "too many reads are queued");
         }
     }
 
-    private void ask(HalfMessage half, ReadScratch scratch) {
+    private void ask(HalfMessage half, boolean isRepeat, ReadScratch scratch) {
         List<Target> producers = reachable(half);
         if (producers.isEmpty()) {
             logSkipped(half, "none of its producers is connected");
@@ -79,19 +90,22 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
                                 each.member().principal(), topic))
                         .toList(),
                 half,
-                check);
+                check,
+                isRepeat);
         if (producer == null) {
             logSkipped(half, "the original producer is offline; others are checked only if it stays offline");
         } else if (waitingBytes.get() > WAITING_BYTES_MAX
                 || !producer.connection().isWritable()) {
             logSkipped(half, "its producers are reading too slowly");
         } else {
+            missed.remove(half);
             ask(producer, half, check.bytes());
         }
     }
 
     /** Returns the producer to check, or null to skip this check. */
-    private @Nullable Target choose(List<Target> producers, HalfMessage half, HalfMessageCopier.CheckRequest check) {
+    private @Nullable Target choose(
+            List<Target> producers, HalfMessage half, HalfMessageCopier.CheckRequest check, boolean isRepeat) {
         String address = check.message().bornHost().toString();
         for (Target producer : producers) {
             if (producer.member().clientId().equals(check.preparedBy())
@@ -99,6 +113,9 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
                 offlineProducers.markOnline(check.preparedBy(), address);
                 return producer;
             }
+        }
+        if (isRepeat) {
+            return null; // only the regular checks measure how long the original producer has been offline
         }
         long nowMs = clock.time();
         boolean hasGone = offlineProducers.hasGone(check.preparedBy(), address, nowMs, half.nextCheckMs() - nowMs);

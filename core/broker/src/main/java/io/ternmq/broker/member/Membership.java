@@ -43,6 +43,7 @@ public final class Membership {
     private final Map<String, Member> producersById = new HashMap<>();
     private final IdentityHashMap<Connection, ConnectionGroups> joined = new IdentityHashMap<>();
     private final List<BiConsumer<String, Connection>> departureListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<String>> producerListeners = new CopyOnWriteArrayList<>();
     private final QueueLocks locks;
     private final Pollers pollers;
     private final MemberMemory memory;
@@ -182,17 +183,27 @@ public final class Membership {
         }
     }
 
+    /** Registers a listener that gets the group's name when a producer joins it, on the joining thread. */
+    public void addProducerListener(Consumer<String> listener) {
+        producerListeners.add(listener);
+    }
+
     /** Adds a producer to a group or records its heartbeat. */
     public void joinProducers(Member member, String group) {
         member.principal().requireAuthenticated();
+        boolean isNew;
         synchronized (lock) {
             Member before = replace(producers.computeIfAbsent(group, name -> new MemberTable()), member, group);
             if (before != null && !before.clientId().equals(member.clientId())) {
                 unindexProducer(before); // the old entry dates from before the producer reported its client id
             }
+            isNew = before == null || !before.clientId().equals(member.clientId());
             producersById.merge(member.clientId(), member, Membership::replyTarget);
             ConnectionGroups own = joined(member.connection());
             own.put(own.producers(), group, MemberMemory.ofMembership(member.clientId(), group));
+        }
+        if (isNew) {
+            producerListeners.forEach(listener -> listener.accept(group));
         }
     }
 

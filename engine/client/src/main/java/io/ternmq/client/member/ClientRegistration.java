@@ -47,7 +47,12 @@ public final class ClientRegistration implements ConnectionListener {
 
     private static final Duration RECONNECT = Duration.ofSeconds(1);
 
+    /** How often a producer tries to find all brokers again. After that, the periodic heartbeat continues the search. */
+    private static final int RENEWALS_MAX = 60;
+
     private final String clientId;
+    private final Heartbeat.Scheduler scheduler;
+    private final AtomicBoolean isRenewing = new AtomicBoolean();
     private final Connections connections;
     private final RouteCache routeCache;
     private final EpochClock clock;
@@ -70,6 +75,7 @@ public final class ClientRegistration implements ConnectionListener {
 
     ClientRegistration(Parts parts, Heartbeat.Scheduler scheduler) {
         this.clientId = parts.clientId();
+        this.scheduler = scheduler;
         this.connections = parts.connections();
         this.routeCache = parts.routes();
         this.clock = parts.clock();
@@ -251,12 +257,52 @@ public final class ClientRegistration implements ConnectionListener {
                 .flatMap(options -> options.topics().keySet().stream());
         Stream<String> routed =
                 Stream.concat(Stream.of(RouteCache.TEMPLATE_TOPIC), topics).distinct();
-        CompletableFuture<?> unused = Futures.all(routed.map(routeCache::route)).whenComplete((all, failure) -> {
-            heartbeatAll();
-            for (JoinedGroup group : groups.values()) {
-                CompletableFuture<Void> unusedMembers = refreshMembers(group);
-            }
-        });
+        CompletableFuture<?> brokers =
+                producerGroups.isEmpty() ? CompletableFuture.allOf() : routeCache.refreshBrokers();
+        CompletableFuture<?> unused = CompletableFuture.allOf(brokers, Futures.all(routed.map(routeCache::route)))
+                .whenComplete((all, failure) -> {
+                    if (failure != null) {
+                        renewProducers();
+                    }
+                    heartbeatAll();
+                    for (JoinedGroup group : groups.values()) {
+                        CompletableFuture<Void> unusedMembers = refreshMembers(group);
+                    }
+                });
+    }
+
+    /**
+     * Registers the producer groups with the current leader of every broker, soon and until all have confirmed. A new
+     * leader knows no producers, and one that has nothing more to send would otherwise miss its transaction checks.
+     */
+    public void renewProducers() {
+        if (!producerGroups.isEmpty() && isRenewing.compareAndSet(false, true)) {
+            scheduleRenewal(RENEWALS_MAX);
+        }
+    }
+
+    private void scheduleRenewal(int triesLeft) {
+        try {
+            scheduler.schedule(RECONNECT, () -> renew(triesLeft));
+        } catch (ClosedException closed) {
+            LOG.debug("Stopped registering because the client is closed", closed);
+        }
+    }
+
+    private void renew(int triesLeft) {
+        isRenewing.set(false); // a failure reported from now on may concern a leader that this attempt does not find
+        CompletableFuture<?> unused = routeCache
+                .refreshBrokers()
+                .thenCompose(current -> Futures.all(current.values().stream()
+                                .distinct()
+                                .map(connections::to)
+                                .map(this::sendHeartbeat))
+                        .thenApply(sent -> current.keySet().containsAll(routeCache.brokerNames())))
+                .whenComplete((isComplete, failure) -> {
+                    if ((failure != null || !isComplete) && triesLeft > 1 && isRenewing.compareAndSet(false, true)) {
+                        scheduleRenewal(triesLeft - 1);
+                    }
+                });
     }
 
     private void heartbeatAll() {
@@ -359,6 +405,7 @@ public final class ClientRegistration implements ConnectionListener {
     public void lost(ServerConnection connection) {
         if (!isIdle() && routeCache.isBroker(connection.address())) {
             connections.schedule(RECONNECT, () -> reconnect(connection));
+            renewProducers();
         }
     }
 

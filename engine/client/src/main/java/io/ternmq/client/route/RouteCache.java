@@ -9,17 +9,20 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.Futures;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -286,6 +289,24 @@ public final class RouteCache {
                 .flatMap(entry -> entry.route.brokers().values().stream())
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * Fetches routes that together list every known broker, because a cached route is refreshed only while it is in
+     * use. Returns the brokers' current addresses by name; a broker without a leader may be absent.
+     */
+    public CompletableFuture<Map<String, HostPort>> refreshBrokers() {
+        Stream<String> topics = Stream.concat(Stream.of(TEMPLATE_TOPIC), topicOfBroker.values().stream());
+        return Futures.results(topics.distinct().map(this::fetch)).thenApply(routes -> {
+            Map<String, HostPort> current = new HashMap<>();
+            routes.forEach(route -> current.putAll(route.brokers()));
+            return current;
+        });
+    }
+
+    /** Returns the names of all brokers that a route has ever listed. */
+    public Set<String> brokerNames() {
+        return Set.copyOf(brokers.keySet());
     }
 
     /** Returns whether the address belongs to a known broker rather than only to a name server. */

@@ -19,8 +19,11 @@ public final class EndTransactionClient {
 
     private final RouteCache routes;
     private final long timeoutMs;
+    private final Runnable onUndecided;
 
-    public EndTransactionClient(RouteCache routes, long timeoutMs) {
+    /** @param onUndecided runs if a commit or rollback fails, which leaves the transaction to a check */
+    public EndTransactionClient(RouteCache routes, long timeoutMs, Runnable onUndecided) {
+        this.onUndecided = onUndecided;
         this.routes = routes;
         this.timeoutMs = timeoutMs;
     }
@@ -34,7 +37,11 @@ public final class EndTransactionClient {
 
             @Override
             public CompletableFuture<Void> end(Decision decision) {
-                return EndTransactionClient.this.decide(prepared, decision);
+                return EndTransactionClient.this.decide(prepared, decision).whenComplete((ended, failure) -> {
+                    if (failure != null) {
+                        onUndecided.run();
+                    }
+                });
             }
         };
     }

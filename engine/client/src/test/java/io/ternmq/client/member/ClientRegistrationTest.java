@@ -155,4 +155,20 @@ class ClientRegistrationTest {
         assertThat(routeCache.route("orders").join().brokers()).hasSize(1);
         assertThat(routeCache.brokers()).containsExactly(server.address());
     }
+
+    @Test
+    void anIdleProducerRegistersWithTheNewLeaderWithinSeconds() {
+        try (LocalServer first = new LocalServer(asked -> Answer.ok(Map.of()))) {
+            server.behave(LocalBroker.routes(Map.of("a", first.address()), asked -> Answer.ok(Map.of())));
+            clientRegistration.joinProducers("payments").join();
+            serve();
+            first.disconnectAll();
+            // turn the timer in small steps, so that the periodic heartbeat is not what registers the producer
+            await().pollInSameThread().until(() -> {
+                timer.turn(Duration.ofMillis(100));
+                return !heartbeats().isEmpty();
+            });
+            assertThat(heartbeats().get(0)).contains("payments");
+        }
+    }
 }

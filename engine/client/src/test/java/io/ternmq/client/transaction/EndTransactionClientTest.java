@@ -31,7 +31,7 @@ class EndTransactionClientTest {
     private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
             new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
-    private final EndTransactionClient endTransactionClient = new EndTransactionClient(routeCache, 300);
+    private final EndTransactionClient endTransactionClient = new EndTransactionClient(routeCache, 300, () -> {});
 
     @AfterEach
     void close() {

@@ -63,8 +63,12 @@ public final class EngineTransaction implements Transaction {
                     + ", which was already attempted, or leave it to the checker)");
         }
         attempted = decision;
-        Awaiting.get(half.end(decision));
-        decided = true;
-        work.end();
+        try {
+            Awaiting.get(half.end(decision));
+            decided = true;
+        } finally {
+            // The local transaction has ended even if the broker was not told, so checks must now reach the checker.
+            work.end();
+        }
     }
 }

@@ -40,9 +40,7 @@ class EngineTransactionTest {
     @Test
     void isOpenUntilItIsDecidedOrClosed() {
         assertThat(OpenTransactions.contains("m-1")).isTrue();
-        half.failures.add(new BusyException("full"));
-        assertThatThrownBy(transaction::commit).isInstanceOf(BusyException.class);
-        assertThat(OpenTransactions.contains("m-1")).isTrue();
+
         transaction.commit();
         assertThat(OpenTransactions.contains("m-1")).isFalse();
 
@@ -102,6 +100,14 @@ class EngineTransactionTest {
                 })
                 .isSameAs(failure);
         assertThat(half.decisions).containsExactly(Decision.COMMIT);
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void aFailedCommitLeavesTheTransactionToTheChecker(TernMQException failure) {
+        half.failures.add(failure);
+        assertThatThrownBy(transaction::commit).isSameAs(failure);
+        assertThat(OpenTransactions.contains("m-1")).isFalse();
     }
 
     @ParameterizedTest
