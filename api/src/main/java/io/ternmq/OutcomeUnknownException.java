@@ -3,7 +3,8 @@ package io.ternmq;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when no response arrived, so the operation may or may not have taken effect. Resending may store a duplicate.
+ * Thrown when the operation may or may not have taken effect, for example because an attempt got no response. Resending
+ * may store a duplicate.
  */
 public sealed class OutcomeUnknownException extends TernMQException permits RequestFailedException {
 

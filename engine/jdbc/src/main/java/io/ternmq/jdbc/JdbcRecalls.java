@@ -83,7 +83,7 @@ record JdbcRecalls(
     }
 
     private CompletableFuture<RecallResult> recall(String topic, JdbcRecallHandle handle, int attempt) {
-        return session.submit("cancelling message " + handle.id(), connection -> {
+        return session.submitChange("cancelling message " + handle.id(), connection -> {
                     boolean isVisible = isSendVisible(connection, handle);
                     Row row = probe(connection, handle);
                     if (row == Row.PRESENT) {

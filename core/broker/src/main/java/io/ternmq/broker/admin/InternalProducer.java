@@ -77,7 +77,7 @@ public final class InternalProducer implements Client {
 
             @Override
             public void onUnknown(String detail) {
-                stored.completeExceptionally(new RejectedException(ErrorCode.STOPPED, detail));
+                stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
             }
         });
         return ShardAccess.awaitChange(stored);

@@ -8,6 +8,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The master brokers registered with the name servers. Thread-safe. */
@@ -63,5 +65,12 @@ public final class Brokers {
     public <T> CompletableFuture<List<T>> each(Function<ServerConnection, CompletableFuture<T>> action) {
         return find().thenCompose(masters ->
                 Futures.results(masters.values().stream().map(connections::to).map(action)));
+    }
+
+    /** Like {@link #each}, for a change. Its outcome is unknown if only some of the brokers apply it. */
+    public CompletableFuture<List<Void>> change(Supplier<Call> newCall) {
+        return find().thenCompose(masters -> Outcomes.ofParts(masters.values().stream()
+                .map(connections::to)
+                .map(broker -> newCall.get().change().expect(broker))));
     }
 }

@@ -99,8 +99,10 @@ record RemoteSchedules(Brokers brokers, Connections connections, long timeoutMs)
 
     private List<Status> call(String action, String name, Map<String, String> fields) {
         String what = action + " schedule" + (name.isEmpty() ? "s" : " " + name);
+        boolean isChange = !action.equals("list") && !action.equals("get");
+        Call call = new Call(RequestCode.TERN_SCHEDULES, what, timeoutMs);
         return Awaiting.get(brokers.find()
-                .thenCompose(found -> new Call(RequestCode.TERN_SCHEDULES, what, timeoutMs)
+                .thenCompose(found -> (isChange ? call.change() : call)
                         .field("action", action)
                         .field("name", name)
                         .body(MessageProperties.format(fields))
@@ -115,7 +117,10 @@ record RemoteSchedules(Brokers brokers, Connections connections, long timeoutMs)
                                         throw new InvalidRequestException(
                                                 String.valueOf(WireErrors.rejected(what, response)
                                                         .getMessage()));
-                                    default -> throw WireErrors.rejected(what, response);
+                                    default ->
+                                        throw isChange
+                                                ? WireErrors.changeFailed(what, response)
+                                                : WireErrors.rejected(what, response);
                                 })));
     }
 

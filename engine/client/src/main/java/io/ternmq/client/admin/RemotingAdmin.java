@@ -17,6 +17,7 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -88,7 +89,10 @@ public final class RemotingAdmin implements ProtocolAdmin {
                                 throw new UnsupportedException(
                                         "cannot " + what + ": it is not TernMQ, or an older version"
                                                 + " (expected: a TernMQ server of this client's version or later)");
-                            default -> throw WireErrors.rejected(what, response);
+                            default ->
+                                throw isChange
+                                        ? WireErrors.changeFailed(what, response)
+                                        : WireErrors.rejected(what, response);
                         }),
                 AWAIT_MAX));
     }
@@ -166,20 +170,23 @@ public final class RemotingAdmin implements ProtocolAdmin {
         return routes.route(name)
                 .thenCompose(before -> {
                     int readable = Math.max(partitions, highest(before.readable()));
-                    return brokers.each(broker -> new Call(
-                                    RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
-                            .field("topic", name)
-                            .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
-                            .field("readQueueNums", readable)
-                            .field("writeQueueNums", partitions)
-                            .field("perm", READ_AND_WRITE)
-                            .field("topicFilterType", "SINGLE_TAG")
-                            .field("topicSysFlag", 0)
-                            .field("order", false)
-                            .field("attributes", changes(attributes))
-                            .expect(broker));
+                    return brokers.change(
+                            () -> new Call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
+                                    .field("topic", name)
+                                    .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
+                                    .field("readQueueNums", readable)
+                                    .field("writeQueueNums", partitions)
+                                    .field("perm", READ_AND_WRITE)
+                                    .field("topicFilterType", "SINGLE_TAG")
+                                    .field("topicSysFlag", 0)
+                                    .field("order", false)
+                                    .field("attributes", changes(attributes)));
                 })
-                .thenCompose(created -> awaitRoute(name, partitions, ROUTE_POLLS_MAX));
+                .thenCompose(created -> afterChange(awaitRoute(name, partitions, ROUTE_POLLS_MAX)));
+    }
+
+    private static <T> CompletableFuture<T> afterChange(CompletableFuture<T> step) {
+        return step.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Outcomes.partlyDone(failure)));
     }
 
     /** Formats attribute changes in the notation of RocketMQ's tools. */
@@ -218,11 +225,10 @@ public final class RemotingAdmin implements ProtocolAdmin {
                 return CompletableFuture.completedFuture(false);
             }
             String what = "delete the topic " + name;
-            return brokers.each(broker -> new Call(RequestCode.DELETE_TOPIC_IN_BROKER, what, timeoutMs)
-                            .field("topic", name)
-                            .expect(broker))
-                    .thenCompose(deleted -> everyNameServer(
-                            () -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs).field("topic", name)))
+            return brokers.change(
+                            () -> new Call(RequestCode.DELETE_TOPIC_IN_BROKER, what, timeoutMs).field("topic", name))
+                    .thenCompose(deleted -> afterChange(everyNameServer(
+                            () -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs).field("topic", name))))
                     .thenApply(deleted -> {
                         routes.invalidate(name);
                         return true;
@@ -257,12 +263,11 @@ public final class RemotingAdmin implements ProtocolAdmin {
     @Override
     public CompletableFuture<Boolean> deleteGroup(String name) {
         return groups().thenCompose(known -> known.contains(name)
-                ? brokers.each(broker -> new Call(
+                ? brokers.change(() -> new Call(
                                         RequestCode.DELETE_SUBSCRIPTIONGROUP, "delete the group " + name, timeoutMs)
                                 .field("groupName", name)
                                 .field("cleanOffset", true)
-                                .field("removeOffset", true)
-                                .expect(broker))
+                                .field("removeOffset", true))
                         .thenApply(deleted -> true)
                 : CompletableFuture.completedFuture(false));
     }
@@ -288,21 +293,23 @@ public final class RemotingAdmin implements ProtocolAdmin {
             if (route.brokers().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic + "' (expected: one that exists)");
             }
-            return Futures.all(route.brokers().values().stream()
-                    .map(broker -> new Call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what, timeoutMs)
-                            .field("topic", topic)
-                            .field("group", group)
-                            .field("timestamp", EpochMillis.ms(time))
-                            .field("isForce", true)
-                            .field("queueId", -1)
-                            .to(connections.to(broker), response -> switch (response.code()) {
-                                case ResponseCode.SUCCESS -> true;
-                                case ResponseCode.CONSUMER_NOT_ONLINE -> false;
-                                default -> throw WireErrors.rejected(what, response);
-                            })
-                            .thenCompose(done -> done
-                                    ? CompletableFuture.allOf()
-                                    : commitOffsetsAt(group, route.readable(), time))));
+            return Outcomes.ofParts(route.brokers().values().stream()
+                            .map(broker -> new Call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what, timeoutMs)
+                                    .field("topic", topic)
+                                    .field("group", group)
+                                    .field("timestamp", EpochMillis.ms(time))
+                                    .field("isForce", true)
+                                    .field("queueId", -1)
+                                    .change()
+                                    .to(connections.to(broker), response -> switch (response.code()) {
+                                        case ResponseCode.SUCCESS -> true;
+                                        case ResponseCode.CONSUMER_NOT_ONLINE -> false;
+                                        default -> throw WireErrors.changeFailed(what, response);
+                                    })
+                                    .thenCompose(done -> done
+                                            ? CompletableFuture.allOf()
+                                            : commitOffsetsAt(group, route.readable(), time))))
+                    .thenAccept(reset -> {});
         });
     }
 
@@ -311,9 +318,10 @@ public final class RemotingAdmin implements ProtocolAdmin {
      * so do nothing when no consumer is online.
      */
     private CompletableFuture<Void> commitOffsetsAt(String group, List<Partition> partitions, Instant time) {
-        return Futures.all(partitions.stream()
-                .map(partition -> offsetClient
-                        .at(partition, time)
-                        .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset)))));
+        return Outcomes.ofParts(partitions.stream()
+                        .map(partition -> offsetClient
+                                .at(partition, time)
+                                .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset)))))
+                .thenAccept(committed -> {});
     }
 }

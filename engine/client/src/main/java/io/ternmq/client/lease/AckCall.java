@@ -102,6 +102,11 @@ final class AckCall extends Request implements RequestBatcher {
     }
 
     @Override
+    protected boolean isChange() {
+        return true;
+    }
+
+    @Override
     protected long timeoutMs() {
         return context.timeoutMs();
     }
@@ -170,7 +175,7 @@ final class AckCall extends Request implements RequestBatcher {
     static TernMQException toException(String what, RemotingFrame response) {
         return response.code() == ResponseCode.NO_MESSAGE
                 ? new LeaseLostException("cannot " + what + ": " + response.remark())
-                : WireErrors.rejected(what, response);
+                : WireErrors.changeFailed(what, response);
     }
 
     @Override

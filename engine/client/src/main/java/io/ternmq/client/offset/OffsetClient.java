@@ -4,8 +4,8 @@ import io.ternmq.Partition;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.Futures;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.EpochMillis;
@@ -52,13 +52,16 @@ public final class OffsetClient {
     }
 
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return Futures.all(offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())));
+        return Outcomes.ofParts(
+                        offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())))
+                .thenAccept(committed -> {});
     }
 
     private CompletableFuture<Void> commit(String group, Partition partition, long offset) {
         Call call = call(RequestCode.UPDATE_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
-                .field("commitOffset", offset);
+                .field("commitOffset", offset)
+                .change();
         return routes.find(partition).thenCompose(call::expect);
     }
 

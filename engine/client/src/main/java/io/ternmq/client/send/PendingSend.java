@@ -108,7 +108,7 @@ abstract class PendingSend extends Request {
                     ResponseCode.SYSTEM_ERROR,
                     ResponseCode.SERVICE_NOT_AVAILABLE -> {
                 context.routes().invalidate(encoded.partition().topic());
-                yield WireErrors.rejected(what, response);
+                yield WireErrors.changeFailed(what, response);
             }
             default -> WireErrors.rejected(what, response);
         };

@@ -11,6 +11,7 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -61,6 +62,7 @@ public final class RecallClient {
                     .distinct()
                     .map(broker -> recall(topic, broker, encode("v1 " + topic + ' ' + broker + ' ' + timerKey)))
                     .toList();
+
             return Futures.all(results).handle((done, failure) -> merge(results));
         });
     }
@@ -70,6 +72,9 @@ public final class RecallClient {
                 .anyMatch(result -> !result.isCompletedExceptionally() && result.join() == RecallResult.CANCELLED)) {
             return RecallResult.CANCELLED;
         }
+        // A broker that responded has cancelled nothing, so only the failures decide whether the outcome is unknown.
+        var unused = Outcomes.ofParts(results.stream().filter(CompletableFuture::isCompletedExceptionally))
+                .join();
         return results.stream().map(CompletableFuture::join).anyMatch(RecallResult.DELIVERED::equals)
                 ? RecallResult.DELIVERED
                 : RecallResult.UNKNOWN;
@@ -88,6 +93,7 @@ public final class RecallClient {
                     .field("topic", topic)
                     .field("recallHandle", handle)
                     .field("bname", broker)
+                    .change()
                     .to(serverConnection, response -> result(what, response));
         });
     }
@@ -99,7 +105,7 @@ public final class RecallClient {
             case ResponseCode.QUERY_NOT_FOUND, ResponseCode.TOPIC_NOT_EXIST -> RecallResult.UNKNOWN;
             case ResponseCode.NO_PERMISSION ->
                 throw new UnsupportedException("cannot " + what + ": the server says " + response.remark());
-            default -> throw WireErrors.rejected(what, response);
+            default -> throw WireErrors.changeFailed(what, response);
         };
     }
 

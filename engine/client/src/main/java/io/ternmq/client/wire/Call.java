@@ -1,5 +1,6 @@
 package io.ternmq.client.wire;
 
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -23,6 +24,7 @@ public final class Call {
     private long timeoutMs;
     private byte[] body = NO_BODY;
     private boolean idempotent = true;
+    private boolean isChange;
     private boolean isLongPoll;
 
     /**
@@ -73,6 +75,12 @@ public final class Call {
     /** Marks the request as not idempotent, so that a lost response means an unknown outcome. */
     public Call notIdempotent() {
         idempotent = false;
+        return change();
+    }
+
+    /** Marks the request as changing state. Even if it is safe to repeat, a lost response means an unknown outcome. */
+    public Call change() {
+        isChange = true;
         return this;
     }
 
@@ -94,7 +102,7 @@ public final class Call {
     public <T> CompletableFuture<T> expect(ServerConnection serverConnection, ResponseDecoder<T> reader) {
         return to(serverConnection, response -> {
             if (response.code() != 0) {
-                throw WireErrors.rejected(what, response);
+                throw isChange ? WireErrors.changeFailed(what, response) : WireErrors.rejected(what, response);
             }
             return reader.read(response);
         });
@@ -137,6 +145,11 @@ public final class Call {
         }
 
         @Override
+        protected boolean isChange() {
+            return isChange;
+        }
+
+        @Override
         protected boolean isLongPoll() {
             return isLongPoll;
         }
@@ -160,8 +173,11 @@ public final class Call {
                 result.completeExceptionally(rejection);
                 return;
             } catch (Throwable unreadable) { // catch everything, or the future would never complete
+                String message = "cannot " + what + ": malformed response";
                 result.completeExceptionally(
-                        new UnavailableException("cannot " + what + ": malformed response", unreadable));
+                        isChange
+                                ? new OutcomeUnknownException(message, unreadable)
+                                : new UnavailableException(message, unreadable));
                 return;
             }
             result.complete(read);

@@ -115,4 +115,9 @@ public abstract class Request {
     final void sourceBatch(@Nullable RequestBatcher requestBatcher) {
         sourceBatch = requestBatcher;
     }
+
+    /** Returns whether the request changes state, so that its outcome is unknown if no response arrives. */
+    protected boolean isChange() {
+        return !isIdempotent();
+    }
 }

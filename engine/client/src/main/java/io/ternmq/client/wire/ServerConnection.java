@@ -550,12 +550,7 @@ public final class ServerConnection {
         context.execute(
                 loop,
                 () -> {
-                    inFlightRequests.drainIf(
-                            any -> true,
-                            request -> fail(
-                                    request,
-                                    WireErrors.noResponse(
-                                            request, address, "did not respond before the queue was closed", null)));
+                    inFlightRequests.drainIf(any -> true, request -> fail(request, unansweredAtClose(request)));
                     failOutbox(this::closedFailure);
                 },
                 () -> {});
@@ -566,7 +561,9 @@ public final class ServerConnection {
             failIdempotent();
         }
         drain();
-        inFlightRequests.drainIf(Request::isIdempotent, request -> fail(request, closedFailure(request)));
+        inFlightRequests.drainIf(
+                Request::isIdempotent,
+                request -> fail(request, request.isChange() ? unansweredAtClose(request) : closedFailure(request)));
         finishIfIdle();
     }
 
@@ -605,6 +602,10 @@ public final class ServerConnection {
                 },
                 HALF_CLOSE_MS_MAX,
                 TimeUnit.MILLISECONDS);
+    }
+
+    private TernMQException unansweredAtClose(Request request) {
+        return WireErrors.noResponse(request, address, "did not respond before the queue was closed", null);
     }
 
     private TernMQException closedFailure(Request request) {

@@ -46,6 +46,17 @@ public final class WireErrors {
         };
     }
 
+    /**
+     * Like {@link #rejected}, for a request that changes state. Servers respond with a system error if they cannot tell
+     * whether the change was stored, for example because the leader changed before the commit.
+     */
+    public static TernMQException changeFailed(String what, RemotingFrame response) {
+        TernMQException failure = rejected(what, response);
+        return response.code() == ResponseCode.SYSTEM_ERROR
+                ? new OutcomeUnknownException(String.valueOf(failure.getMessage()))
+                : failure;
+    }
+
     /** RocketMQ's brokers append a stack trace to the remark. */
     private static String firstLine(@Nullable String remark) {
         return remark == null
@@ -65,9 +76,9 @@ public final class WireErrors {
     /** Returns the exception for a request that was written but got no response. */
     static TernMQException noResponse(Request request, HostPort address, String why, @Nullable Throwable cause) {
         String message = "cannot " + request.description() + ": " + address + ' ' + why;
-        return request.isIdempotent()
-                ? new UnavailableException(message, cause)
-                : new OutcomeUnknownException(message, cause);
+        return request.isChange()
+                ? new OutcomeUnknownException(message, cause)
+                : new UnavailableException(message, cause);
     }
 
     /** Returns the exception for a request that was never written. */

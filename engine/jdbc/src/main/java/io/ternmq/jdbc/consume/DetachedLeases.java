@@ -130,7 +130,7 @@ public final class DetachedLeases {
     }
 
     private CompletableFuture<Id> settle(Id lease, long untilMs) {
-        return engine.reading().submit("settling a message of '" + lease.topic + "'", connection -> {
+        return engine.reading().submitChange("settling a message of '" + lease.topic + "'", connection -> {
             if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, untilMs)) {
                 throw lost();
             }

@@ -200,7 +200,7 @@ public final class JdbcConsumers implements AutoCloseable {
     private CompletableFuture<Void> set(String name, Map<Partition, Long> offsets, boolean isReset) {
         return jdbcTopics
                 .getOrCreateGroup(name)
-                .thenCompose(group -> session.run("committing the offsets of '" + name + "'", connection -> {
+                .thenCompose(group -> session.submitChange("committing the offsets of '" + name + "'", connection -> {
                     for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
                         int part = jdbcTopics.part(each.getKey()).id();
                         claims.set(connection, group.id(), part, each.getValue());
@@ -211,7 +211,9 @@ public final class JdbcConsumers implements AutoCloseable {
                         }
                     }
                     assignor.onOffsetsSet(connection, group);
-                }));
+                    return true;
+                }))
+                .thenAccept(committed -> {});
     }
 
     /** Releases all partitions and deregisters this process. */

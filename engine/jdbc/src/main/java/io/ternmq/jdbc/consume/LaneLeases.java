@@ -205,7 +205,7 @@ final class LaneLeases implements MemberLeases {
 
     private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease) {
         return context.reading()
-                .submit(
+                .submitChange(
                         "acknowledging a message of '" + topic.topic() + "'",
                         connection -> context.offers()
                                 .settle(

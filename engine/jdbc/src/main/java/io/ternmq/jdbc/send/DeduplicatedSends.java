@@ -90,7 +90,7 @@ public final class DeduplicatedSends {
 
     private void store(List<Append> batch) {
         try {
-            appending.call("sending", connection -> store(connection, batch));
+            appending.callChange("sending", connection -> store(connection, batch));
         } catch (TernMQException e) {
             boolean isOfOneSend = e instanceof BusyException || e instanceof InvalidRequestException;
             if (batch.size() == 1 || !isOfOneSend) {
@@ -209,7 +209,8 @@ public final class DeduplicatedSends {
     public CompletableFuture<SendReceipt> inTransaction(SentId id, NewMessage message, Session.Work<SendReceipt> send) {
         CompletableFuture<SendReceipt> result = new CompletableFuture<>();
         return transactions.add(
-                () -> result.complete(transacting.call("sending", connection -> transaction(connection, id, send))),
+                () -> result.complete(
+                        transacting.callChange("sending", connection -> transaction(connection, id, send))),
                 List.of(message),
                 result);
     }
@@ -220,7 +221,7 @@ public final class DeduplicatedSends {
      */
     CompletableFuture<Boolean> commit(JdbcTopic topic, Partition partition, long seq, String idColumn) {
         SentId id = topic.sentId(idColumn);
-        return transacting.submit(
+        return transacting.submitChange(
                 "committing message " + idColumn,
                 outer -> transaction(outer, id, connection -> {
                     if (rows.add(connection, id, partition.id(), seq).isPresent()) {

@@ -65,7 +65,7 @@ public final class WaitingMessages {
      */
     private List<Long> insertIdempotently(List<PendingInsert> batch) {
         AtomicBoolean isTried = new AtomicBoolean();
-        return session.call("storing delayed or transactional messages", connection -> {
+        return session.callChange("storing delayed or transactional messages", connection -> {
             if (isTried.getAndSet(true)) {
                 List<Long> found = find(connection, batch);
                 if (found.size() == batch.size()) {
@@ -187,7 +187,7 @@ public final class WaitingMessages {
 
     /** Commits a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> commit(long seq, String id) {
-        return session.submit("committing message " + id, connection -> commit(connection, seq, id));
+        return session.submitChange("committing message " + id, connection -> commit(connection, seq, id));
     }
 
     boolean commit(Connection connection, long seq, String id) throws SQLException {
@@ -196,7 +196,7 @@ public final class WaitingMessages {
 
     /** Deletes a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> rollBack(long seq, String id) {
-        return session.submit("rolling back message " + id, connection -> rollBack(connection, seq, id));
+        return session.submitChange("rolling back message " + id, connection -> rollBack(connection, seq, id));
     }
 
     boolean rollBack(Connection connection, long seq, String id) throws SQLException {

@@ -2,17 +2,23 @@ package io.ternmq.jdbc.sql;
 
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.engine.DaemonThreads;
+import io.ternmq.engine.Outcomes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,11 +80,20 @@ public final class Session implements AutoCloseable {
      * @return completes on the session thread; fails with a {@link TernMQException}
      */
     public <T> CompletableFuture<T> submit(String operation, Work<T> work) {
+        return submit(operation, () -> call(operation, work));
+    }
+
+    /** Like {@link #submit}, with the failures of {@link #callChange}. */
+    public <T> CompletableFuture<T> submitChange(String operation, Work<T> work) {
+        return submit(operation, () -> callChange(operation, work));
+    }
+
+    private <T> CompletableFuture<T> submit(String operation, Supplier<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             thread.execute(() -> {
                 try {
-                    result.complete(call(operation, work));
+                    result.complete(call.get());
                 } catch (RuntimeException | Error e) { // last-resort handler: a caller waits for the future
                     if (!(e instanceof TernMQException)) {
                         failures.record(e);
@@ -119,6 +134,29 @@ public final class Session implements AutoCloseable {
 
     /** The synchronous form of {@link #submit}, for the session thread only. */
     public <T> T call(String operation, Work<T> work) {
+        return call(operation, work, lost -> {});
+    }
+
+    /**
+     * Like {@link #call}, for a change whose caller must know whether it took effect.
+     *
+     * @throws OutcomeUnknownException if the connection was lost during an attempt, and no retry succeeded
+     */
+    public <T> T callChange(String operation, Work<T> work) {
+        List<SQLException> losses = new ArrayList<>();
+        try {
+            return call(operation, work, losses::add);
+        } catch (TernMQException failure) {
+            if (losses.isEmpty()) {
+                throw failure;
+            }
+            throw Outcomes.afterUnknown(
+                    new OutcomeUnknownException(operation + ": the database connection was lost", losses.get(0)),
+                    failure);
+        }
+    }
+
+    private <T> T call(String operation, Work<T> work, Consumer<SQLException> onLost) {
         boolean hasReconnected = false;
         for (int tries = 1; ; tries++) {
             try {
@@ -130,6 +168,9 @@ public final class Session implements AutoCloseable {
                 return callOnce(work);
             } catch (SQLException e) {
                 boolean isLost = SqlFailures.endsConnection(e);
+                if (isLost && !SqlFailures.isTooLarge(e)) {
+                    onLost.accept(e);
+                }
                 if (!(isLost ? !hasReconnected : SqlFailures.isRetryable(e)) || tries == TRIES_MAX) {
                     throw SqlFailures.of(operation, e);
                 }

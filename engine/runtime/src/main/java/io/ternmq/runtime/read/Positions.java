@@ -1,9 +1,12 @@
 package io.ternmq.runtime.read;
 
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
+import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
+import io.ternmq.runtime.message.Awaiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +92,16 @@ public final class Positions {
         List<Partition> added = partitions.stream()
                 .filter(partition -> before == null || !before.contains(partition))
                 .toList();
-        return commitInitial(added, before == null).thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
+        return commitInitial(added, before == null)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(notStarted(failure)))
+                .thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
+    }
+
+    /** Consumption has not started, whether or not the initial offsets were stored, and a retry is safe. */
+    private static Throwable notStarted(Throwable failure) {
+        return Awaiting.cause(failure) instanceof OutcomeUnknownException unknown
+                ? new UnavailableException("cannot start consuming: " + unknown.getMessage(), unknown)
+                : failure;
     }
 
     private CompletableFuture<Void> commitInitial(List<Partition> added, boolean isInitial) {

@@ -6,6 +6,7 @@ import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.engine.SendListener;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -48,6 +49,10 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
     private @Nullable Partition chosen;
     private @Nullable T outcome;
     private @Nullable Throwable failure;
+
+    /** The last attempt that may have stored the message. No later failure can rule that out. */
+    private @Nullable OutcomeUnknownException unknown;
+
     private long attemptNanos;
     private int attempt;
     private boolean isBlocking;
@@ -219,6 +224,9 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
     }
 
     private void retryOrFail(@Nullable Partition partition, Throwable cause) {
+        if (cause instanceof OutcomeUnknownException unanswered) {
+            unknown = unanswered;
+        }
         Duration backOff = partition == null ? LOOKUP_BACK_OFF : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff) && !wouldReorder()) {
             exclude(partition);
@@ -226,7 +234,12 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
                 return;
             }
         }
-        result.completeExceptionally(cause);
+        giveUp(cause);
+    }
+
+    private void giveUp(Throwable cause) {
+        OutcomeUnknownException earlier = unknown;
+        result.completeExceptionally(earlier == null ? cause : Outcomes.afterUnknown(earlier, cause));
     }
 
     /**
@@ -251,7 +264,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable {
 
     /** Fails the send without further attempts. */
     void fail(Throwable cause) {
-        steps.execute(() -> result.completeExceptionally(cause));
+        steps.execute(() -> giveUp(cause));
     }
 
     private void notifySelector(Partition partition) {

@@ -70,6 +70,33 @@ class SendAttemptsTest {
         assertThat(send).isCompletedWithValue(answer(1));
     }
 
+    @ParameterizedTest
+    @MethodSource("rejections")
+    void anUnknownOutcomeSurvivesTheRejectionOfEveryRetry(RuntimeException rejection) {
+        CompletableFuture<SendReceipt> send = send("m");
+        engine.sent.get(0).answer().completeExceptionally(new OutcomeUnknownException("no response"));
+        for (int attempt = 1; !send.isDone(); attempt++) {
+            engine.scheduled.remove().run();
+            engine.sent.get(attempt).answer().completeExceptionally(rejection);
+        }
+        assertThat(failure(send)).isInstanceOf(OutcomeUnknownException.class).hasCause(rejection);
+    }
+
+    static List<RuntimeException> rejections() {
+        return List.of(
+                new UnavailableException("gone"),
+                new BusyException("full"),
+                new InvalidRequestException("no such topic"));
+    }
+
+    @Test
+    void anUnknownOutcomeSurvivesClosing() {
+        CompletableFuture<SendReceipt> send = send("m");
+        engine.sent.get(0).answer().completeExceptionally(new OutcomeUnknownException("no response"));
+        sendGate.close();
+        assertThat(failure(send)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
     /** As under a clock that stands: the next attempt never comes. */
     @Test
     void whoWaitsForAnotherAttemptInVainIsToldWhyTheLastOneFailed() {

@@ -101,9 +101,13 @@ public final class AdminExchanges {
 
     private static RejectedException rejection(AdminException rejected) {
         String name = rejected.code().toUpperCase(Locale.ROOT).replace('-', '_');
+        boolean mayHaveApplied = rejected.kind() == AdminException.Kind.UNAVAILABLE
+                || rejected.code().equals(AdminException.PARTLY_DONE);
         ErrorCode otherwise = rejected.code().equals(AdminException.INTERNAL_ERROR)
                 ? ErrorCode.FAILED
-                : rejected.kind() == AdminException.Kind.INVALID ? ErrorCode.ILLEGAL : ErrorCode.BUSY;
+                : mayHaveApplied
+                        ? ErrorCode.OUTCOME_UNKNOWN
+                        : rejected.kind() == AdminException.Kind.INVALID ? ErrorCode.ILLEGAL : ErrorCode.BUSY;
         ErrorCode code = Stream.of(ErrorCode.values())
                 .filter(known -> known.name().equals(name))
                 .findFirst()

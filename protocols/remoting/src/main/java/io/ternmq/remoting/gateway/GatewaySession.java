@@ -328,7 +328,7 @@ final class GatewaySession {
             return;
         }
         affected.forEach(request ->
-                onResponse(shard, request.opaque, GatewayFrame.error(ResponseCode.SERVICE_NOT_AVAILABLE, reason)));
+                onResponse(shard, request.opaque, GatewayFrame.error(interruptedCode(request, wasConnected), reason)));
         flush();
         if (!wasConnected && Arrays.stream(tunnels).noneMatch(other -> other != null && other.isConnected())) {
             disconnect(); // This node may be isolated; a load balancer can then pick another node.
@@ -336,6 +336,13 @@ final class GatewaySession {
             client.eventLoop()
                     .schedule(() -> rejoin(shard), wasConnected ? RECONNECT_MS : SWEEP_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** An offset commit that reached the leader may be stored, which only a system error leaves open. */
+    private static int interruptedCode(Pending request, boolean wasConnected) {
+        return wasConnected && request.code == RequestCode.UPDATE_CONSUMER_OFFSET
+                ? ResponseCode.SYSTEM_ERROR
+                : ResponseCode.SERVICE_NOT_AVAILABLE;
     }
 
     private void rejoin(int shard) {
