@@ -54,6 +54,15 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     void release(long pin);
 
+    /**
+     * Tells one shard how far a finished backup has copied its log. The shard keeps the log from there on for the next
+     * backup. Servers whose {@link PinnedLog#clock} is null do not have this operation.
+     *
+     * @param position the position of the last entry that was copied
+     */
+    @Requires(Role.ADMIN)
+    void copied(String destination, long position);
+
     /** Records a finished backup as the server's most recent backup. */
     @Audited(value = "backup complete", parameters = "*")
     @Requires(Role.ADMIN)
@@ -109,6 +118,8 @@ public interface BackupAdmin {
      * @param dataFormat the highest format of a data directory that the server may have written
      * @param timeMs the shard's time when the log was pinned
      * @param keyFingerprint identifies the key that encrypts secrets; empty if there are none
+     * @param clock how the shard's time relates to the system clock; empty if they are equal, null if the server is
+     *     too old to know
      */
     record PinnedLog(
             long pin,
@@ -117,7 +128,8 @@ public interface BackupAdmin {
             long timeMs,
             List<Extent> segments,
             List<Base> bases,
-            String keyFingerprint) {}
+            String keyFingerprint,
+            @Nullable String clock) {}
 
     record Extent(long begin, long end) {}
 

@@ -100,7 +100,10 @@ final class EngineSettings {
         int segmentBytes = config.get(ServerSetting.SEGMENT_SIZE).intValue();
         long retentionBytes = config.get(ServerSetting.RETENTION_SIZE);
         var retentionPolicy = new LogSettings.RetentionPolicy(
-                config.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+                config.get(ServerSetting.RETENTION_TIME),
+                retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes,
+                config.get(ServerSetting.BACKUP_GRACE),
+                config.get(ServerSetting.BACKUP_INTERVAL) > 0);
         var checkpoint = new LogSettings.CheckpointInterval(
                 config.get(ServerSetting.CHECKPOINT_SIZE), config.get(ServerSetting.CHECKPOINT_INTERVAL));
         // Zero-filling a segment ahead of the write position speeds up fsync. That is worth the extra writes only with

@@ -592,6 +592,12 @@ public final class ServerSetting {
             "32MiB",
             "Bytes per second that a backup may copy.");
 
+    public static final Setting<Long> BACKUP_GRACE = define(
+            "backup.grace",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS).orZeroFor("never, not even for the next backup"),
+            "1h",
+            "How long purged, deleted and expired data stays on the disk if no backups are taken, so that a backup can still copy it.");
+
     public static final Setting<Long> TRANSACTION_TIMEOUT = define(
             "transaction.timeout",
             Quantity.time(1, DAY_MS),

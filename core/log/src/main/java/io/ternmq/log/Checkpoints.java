@@ -18,11 +18,13 @@ final class Checkpoints {
     private static final int NAME_DIGITS = 20;
 
     private final LogDirectory directory;
+    private final ArchivedCheckpoints archive;
     /** Verified checkpoints, newest first. */
     private List<CheckpointSummary> retained = List.of();
 
     Checkpoints(LogDirectory directory) {
         this.directory = directory;
+        this.archive = new ArchivedCheckpoints(directory);
     }
 
     static String name(long position) {
@@ -50,6 +52,7 @@ final class Checkpoints {
      */
     int verifyAll() throws IOException {
         directory.delete(TEMPORARY);
+        archive.load(directory.list());
         List<CheckpointSummary> valid = new ArrayList<>();
         int invalidCount = 0;
         for (String name : directory.list()) {
@@ -67,6 +70,23 @@ final class Checkpoints {
             retained = List.copyOf(valid.subList(0, Math.min(RETAINED_COUNT, valid.size())));
         }
         return invalidCount;
+    }
+
+    /** See {@link ArchivedCheckpoints#keepStateOf}. */
+    long keepStateOf(long timeMs, long periodMs, long logStart) {
+        return archive.keepStateOf(timeMs, periodMs, logStart, retained());
+    }
+
+    /** Returns the oldest valid archived checkpoint for which the log is whole, or null. */
+    @Nullable
+    CheckpointSummary oldestArchived(long logId, long logStart) {
+        for (String name : archive.names(logStart)) {
+            CheckpointSummary summary = verify(name);
+            if (summary != null && summary.logId() == logId) {
+                return summary;
+            }
+        }
+        return null;
     }
 
     /** Returns null if the checkpoint is corrupt or unreadable. */
@@ -107,13 +127,19 @@ final class Checkpoints {
         }
         List<CheckpointSummary> updated = new ArrayList<>();
         updated.add(summary);
-        for (CheckpointSummary older : retained()) {
+        List<CheckpointSummary> before = retained();
+        for (CheckpointSummary older : before) {
             if (!older.name().equals(name) && updated.size() < RETAINED_COUNT) {
                 updated.add(older);
             }
         }
         synchronized (this) {
             retained = List.copyOf(updated);
+        }
+        for (CheckpointSummary older : before) {
+            if (!older.name().equals(name) && !updated.contains(older)) {
+                archive.offer(older);
+            }
         }
         deleteOthers(updated);
         return summary;

@@ -82,6 +82,7 @@ public final class CommitLog implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final CheckpointProducer checkpointProducer;
     private final Retention retention;
+    private final DeferredDeletion deferredDeletion;
     private final BackgroundFsync backgroundFsync;
     private final Scrubber scrubber;
     private final CheckpointWriter checkpointWriter;
@@ -132,6 +133,7 @@ public final class CommitLog implements AutoCloseable {
             checkpoints = new Checkpoints(directory);
             checkpointProducer = new CheckpointProducer(indexes, state);
             retention = new Retention(files, checkpoints, settings.retention(), entryLocator);
+            deferredDeletion = new DeferredDeletion(files, checkpoints, state, directory, settings.reserveBytes());
             backgroundFsync = new BackgroundFsync(flusher);
             scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
             checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
@@ -683,8 +685,10 @@ public final class CommitLog implements AutoCloseable {
             return 0;
         }
         checkpointsTurn = false;
-        if (files.all()[0].end() <= bounds.startPosition()) {
-            trim(bounds.startPosition()); // retry deleting the old segments that were waiting for a checkpoint
+        deferredDeletion.update(retention.policy(), bounds.startPosition(), nowMs);
+        if (files.all()[0].end()
+                <= Math.min(bounds.startPosition(), deferredDeletion.keptPosition(retention.policy()))) {
+            trim(bounds.startPosition()); // retry deleting the old segments that were waiting
         }
         ChainLink next = entries.nextLink();
         if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), checkpointInterval())) {
@@ -701,7 +705,13 @@ public final class CommitLog implements AutoCloseable {
     private LogSettings.CheckpointInterval checkpointInterval() {
         LogSettings.CheckpointInterval usual = settings.checkpoint();
         Segment[] segments = files.all();
-        boolean isDeletionWaiting = segments.length > 1 && segments[0].end() <= bounds.startPosition();
+        List<CheckpointSummary> kept = checkpoints.retained();
+        // The grace period of a trimmed segment begins with the first checkpoint that does not need it.
+        boolean isDeletionWaiting = segments.length > 1
+                && segments[0].end() <= bounds.startPosition()
+                && (segments[0].end() <= deferredDeletion.keptPosition(retention.policy())
+                        || kept.isEmpty()
+                        || kept.get(0).startPosition() < bounds.startPosition());
         return isCheckpointRequested || isDeletionWaiting
                 ? new LogSettings.CheckpointInterval(usual.bytes(), Math.min(usual.ms(), URGENT_CHECKPOINT_MS))
                 : usual;
@@ -832,7 +842,8 @@ public final class CommitLog implements AutoCloseable {
         if (position > bounds.startPosition()) {
             bounds.start(position);
         }
-        files.trim(Math.min(position, retention.replayablePosition()));
+        long needed = Math.min(retention.replayablePosition(), deferredDeletion.keptPosition(retention.policy()));
+        files.trim(Math.min(position, needed));
         maintenance.wakeIfDormant();
     }
 

@@ -70,7 +70,7 @@ public final class LogPin implements AutoCloseable {
             return pin.whileOpen(() -> {
                 // Read the checkpoints first, then the log end, then the segments. In this order, the log end is not
                 // before any checkpoint, and the segments reach the log end.
-                List<CheckpointSummary> retained = checkpoints.retained();
+                List<CheckpointSummary> retained = new ArrayList<>(checkpoints.retained());
                 pin.acquire(files, log.committedPosition());
                 pin.addBases(retained, checkpoints, directory);
                 return pin;
@@ -95,6 +95,12 @@ public final class LogPin implements AutoCloseable {
             throws IOException {
         if (extents.isEmpty() ? endPosition == 0 : extents.get(0).begin() == 0) {
             bases.add(new Base(0, 0, readEntry(0) ? scan.entry().timeMs() : 0, 0));
+        } else if (!extents.isEmpty()) {
+            CheckpointSummary archived =
+                    checkpoints.oldestArchived(log.logId(), extents.get(0).begin());
+            if (archived != null && retained.stream().allMatch(other -> other.position() > archived.position())) {
+                retained.add(archived);
+            }
         }
         for (int i = retained.size() - 1; i >= 0; i--) {
             CheckpointSummary summary = retained.get(i);

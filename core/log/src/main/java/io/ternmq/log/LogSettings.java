@@ -50,11 +50,19 @@ public record LogSettings(
     /**
      * @param ageMs segments whose last entry is older than this are deleted
      * @param bytesMax the oldest segments are deleted while the log is larger than this
+     * @param graceMs how long trimmed segments stay on the disk if no backups are taken; 0 never keeps them
+     * @param hasScheduledBackups whether trimmed segments wait for the next scheduled backup, however late it is
      */
-    public record RetentionPolicy(long ageMs, long bytesMax) {
+    public record RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups) {
+        /** Creates a policy under which trimmed segments are deleted at once. */
+        public RetentionPolicy(long ageMs, long bytesMax) {
+            this(ageMs, bytesMax, 0, false);
+        }
+
         public RetentionPolicy {
             requireRange("retention.ageMs", ageMs, 1, Long.MAX_VALUE);
             requireRange("retention.bytesMax", bytesMax, 1, Long.MAX_VALUE);
+            requireRange("retention.graceMs", graceMs, 0, Long.MAX_VALUE);
         }
     }
 

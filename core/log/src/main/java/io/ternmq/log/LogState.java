@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -57,4 +58,17 @@ public interface LogState {
      *     position
      */
     void restoreSlice(int slice, SliceInput in, long stamp);
+
+    /**
+     * How far the last backup to one destination has copied the log.
+     *
+     * @param isOwn whether the destination is the one in the server's settings
+     * @param position the position of the last entry that was copied
+     */
+    record BackupPosition(boolean isOwn, long position, long timeMs) {}
+
+    /** Returns the progress of backups, which delays the deletion of trimmed segments. */
+    default List<BackupPosition> backupPositions() {
+        return List.of();
+    }
 }

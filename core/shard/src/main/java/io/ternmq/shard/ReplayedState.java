@@ -10,6 +10,7 @@ import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.state.StateEffects;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,11 @@ final class ReplayedState implements LogState, StateEffects {
         if (recentSends != null) {
             recentSends.add(buffer, index, length, position);
         }
+    }
+
+    @Override
+    public List<BackupPosition> backupPositions() {
+        return BackupPositions.parse(state.settings().get(BackupPositions.KEY));
     }
 
     @Override

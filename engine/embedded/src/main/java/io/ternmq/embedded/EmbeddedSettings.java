@@ -28,7 +28,8 @@ import java.util.TreeSet;
  *     message, such as {@code 6s}. A transaction that is still open is not checked
  * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
  * @param backups {@code backup.destination}, {@code backup.interval}, {@code backup.keep} and {@code backup.rate}, as
- *     for a server
+ * for a server
+ * @param grace {@code backup.grace}, as for a server; 0 by default for {@code mem:}
  */
 record EmbeddedSettings(
         Flush flush,
@@ -41,7 +42,8 @@ record EmbeddedSettings(
         long memoryBytes,
         Duration transactionTimeout,
         boolean acceptCorruption,
-        BackupSettings backups) {
+        BackupSettings backups,
+        Duration grace) {
 
     private static final Set<String> NAMES = Set.of(
             "flush",
@@ -55,9 +57,11 @@ record EmbeddedSettings(
             "backup.destination",
             "backup.interval",
             "backup.keep",
-            "backup.rate");
+            "backup.rate",
+            "backup.grace");
     private static final int PARTITIONS = 4;
     private static final Duration RETENTION = Duration.ofDays(3);
+    private static final Duration GRACE = Duration.ofHours(1);
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(6);
     private static final int MEMORY_SEGMENT_BYTES = 4 << 20;
     private static final long MEMORY_BYTES = 256L << 20;
@@ -106,14 +110,20 @@ record EmbeddedSettings(
                         settings.getOrDefault("backup.destination", ""),
                         duration(settings, "backup.interval", Duration.ZERO).toMillis(),
                         (int) number(settings, "backup.keep", BackupSettings.KEEP_DEFAULT, 0, BackupSettings.KEEP_MAX),
-                        number(settings, "backup.rate", BackupSettings.RATE_DEFAULT, 0, Long.MAX_VALUE)));
+                        number(settings, "backup.rate", BackupSettings.RATE_DEFAULT, 0, Long.MAX_VALUE)),
+                "0".equals(settings.get("backup.grace"))
+                        ? Duration.ZERO
+                        : duration(settings, "backup.grace", inMemory ? Duration.ZERO : GRACE));
     }
 
     ShardSettings shard() {
         LogSettings log = LogSettings.defaults();
         boolean isSync = flush == Flush.SYNC;
         LogSettings.RetentionPolicy retentionPolicy = new LogSettings.RetentionPolicy(
-                retention.toMillis(), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+                retention.toMillis(),
+                retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes,
+                grace.toMillis(),
+                backups.intervalMs() > 0);
         LogSettings sized = log.withSizes(
                         segmentBytes, isSync ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0, log.entryBytes())
                 .withSpace(retentionPolicy, reserveBytes)

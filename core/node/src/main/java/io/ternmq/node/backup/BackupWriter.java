@@ -26,6 +26,7 @@ public final class BackupWriter {
     private final BackupStore store;
     private final BackupPacer pacer;
     private final Consumer<BackupProgress> progress;
+    private final List<Runnable> confirmations = new ArrayList<>();
 
     /**
      * The outcome.
@@ -55,6 +56,7 @@ public final class BackupWriter {
     public Result run(int keep) throws IOException {
         // Called first, so that an engine without backup support fails before any file is created.
         BackupStatus status = source.backups().status();
+        confirmations.clear();
         try (Closeable lock = store.lock()) {
             List<String> warnings = new ArrayList<>();
             BackupManifest manifest = copy(Objects.requireNonNullElse(status.restoreId(), ""), warnings);
@@ -88,6 +90,8 @@ public final class BackupWriter {
                     source.shard(brokers.get(number)).backups(), number, store, stored, pacer, previous);
             images[number] =
                     shard.copy((done, total) -> progress.accept(new BackupProgress(step, images.length, done, total)));
+            ShardImage image = images[number];
+            confirmations.add(() -> shard.confirm(image));
             continues &= shard.continuesPrevious();
             copiedBytes += shard.copiedBytes();
             keyFingerprint = shard.keyFingerprint();
@@ -137,6 +141,7 @@ public final class BackupWriter {
         }
         try {
             source.backups().complete(summary);
+            confirmations.forEach(Runnable::run);
         } catch (RuntimeException e) {
             warnings.add("the server has not recorded the backup: " + e.getMessage());
         }

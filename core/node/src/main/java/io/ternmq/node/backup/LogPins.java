@@ -87,7 +87,8 @@ final class LogPins implements AutoCloseable {
                         .map(base -> new Base(base.position(), base.startPosition(), base.timeMs(), base.bytes()))
                         .toList(),
                 Objects.requireNonNullElse(
-                        Authentication.keyFingerprintInUse(shard.broker().catalog()), ""));
+                        Authentication.keyFingerprintInUse(shard.broker().catalog()), ""),
+                "");
     }
 
     private synchronized long add(LogPin log) {

@@ -48,6 +48,7 @@ final class ShardBackup {
     private long copiedBytes;
     private boolean continuesPrevious;
     private String keyFingerprint = "";
+    private boolean isSourceOutdated;
 
     interface Listener {
         void onProgress(long doneBytes, long totalBytes);
@@ -80,6 +81,13 @@ final class ShardBackup {
 
     String keyFingerprint() {
         return keyFingerprint;
+    }
+
+    /** Lets the shard free the segments that the image holds. Call once the manifest is written. */
+    void confirm(ShardImage image) {
+        if (!isSourceOutdated && image.tail().position() >= 0) {
+            source.copied(store.location(), image.tail().position());
+        }
     }
 
     ShardImage copy(Listener listener) throws IOException {
@@ -124,6 +132,7 @@ final class ShardBackup {
                     + DataFormat.CURRENT + "; use a tern as new as the server)");
         }
         keyFingerprint = log.keyFingerprint();
+        isSourceOutdated = log.clock() == null;
         long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
         ShardImage before = previous == null ? null : previous.shards().get(number);
         boolean isSameLog = before != null && before.logId() == log.logId();

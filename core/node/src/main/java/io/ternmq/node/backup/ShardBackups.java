@@ -13,6 +13,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.BackupPositions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
@@ -251,6 +252,27 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     @Override
     public void release(long pin) {
         pins.release(pin);
+    }
+
+    @Override
+    public void copied(String destination, long position) {
+        if (position < 0 || position > shard.broker().shard().stats().committedPosition()) {
+            throw AdminException.invalid("position: " + position + " (expected: one within the log)");
+        }
+        String id = idOf(destination);
+        boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
+            edit.requireSpace();
+            edit.put(
+                    BackupPositions.KEY,
+                    BackupPositions.with(edit.get(BackupPositions.KEY), id, position, edit.nowMs()));
+            return true;
+        });
+    }
+
+    private String idOf(String destination) {
+        return !settings.destination().isEmpty() && store().location().equals(destination)
+                ? BackupPositions.OWN
+                : Integer.toHexString(destination.hashCode());
     }
 
     @Override

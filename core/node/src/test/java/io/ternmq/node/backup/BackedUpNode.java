@@ -49,13 +49,17 @@ final class BackedUpNode implements AutoCloseable {
     private final NodeAdmin nodeAdmin;
 
     BackedUpNode(Path data, AtomicLong clock, long retentionBytes) throws IOException {
+        this(data, clock, new LogSettings.RetentionPolicy(Long.MAX_VALUE, retentionBytes), 7);
+    }
+
+    BackedUpNode(Path data, AtomicLong clock, LogSettings.RetentionPolicy retention, long logId) throws IOException {
         this.clock = clock;
         LogSettings logSettings = LogSettings.defaults()
                 .withSizes(8 * 1024, 0, 4_096)
-                .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, retentionBytes), 0)
+                .withSpace(retention, 0)
                 .withCheckpoint(new LogSettings.CheckpointInterval(6 * 1024, Long.MAX_VALUE))
                 .withScrub(0)
-                .withNewLogId(7);
+                .withNewLogId(logId);
         CommittedReplies replies = new CommittedReplies();
         ShardSettings settings = ShardSettings.of(logSettings, ShardSettings.Flush.ASYNC);
         ShardListener listener = new ShardListener() {
