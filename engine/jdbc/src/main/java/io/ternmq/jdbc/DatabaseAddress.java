@@ -10,6 +10,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
@@ -62,6 +63,13 @@ sealed interface DatabaseAddress {
         private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(password\\d?=)[^&]+");
         private static final Pattern USER_INFO = Pattern.compile("//[^:/?]*:([^?]+@)");
 
+        /**
+         * By default, MySQL's driver connects read-only to every host but the first, and keeps returning to the first,
+         * which is no longer the primary after a failover.
+         */
+        private static final Map<String, String> MYSQL_FAILOVER =
+                Map.of("failOverReadOnly", "false", "secondsBeforeRetrySource", "0", "queriesBeforeRetrySource", "0");
+
         private final String url;
         private final OpenOptions options;
 
@@ -93,6 +101,13 @@ sealed interface DatabaseAddress {
                 properties.setProperty("prepareThreshold", "1");
             } else if (multiQueries) {
                 properties.setProperty("allowMultiQueries", "true");
+            }
+            if (url.startsWith("jdbc:mysql:")) {
+                MYSQL_FAILOVER.forEach((name, value) -> {
+                    if (!url.contains(name + '=')) {
+                        properties.setProperty(name, value);
+                    }
+                });
             }
             try {
                 return DriverManager.getConnection(url, properties);

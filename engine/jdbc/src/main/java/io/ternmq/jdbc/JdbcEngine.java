@@ -319,6 +319,12 @@ public final class JdbcEngine implements Engine {
     @Override
     public boolean once(StoredMessage message, Object resource) {
         RowOrigin origin = (RowOrigin) message.origin();
+        long storedMs = message.storedAt().toEpochMilli();
+        // not on the caller's connection, whose snapshot may be older than the message
+        Awaiting.get(reading.run(
+                "validating message " + message.id(),
+                connection ->
+                        log.requireNotLost(connection, origin.part(), origin.pos(), foundMs -> foundMs == storedMs)));
         return TransactionBinding.with(resource, connection -> once.add(connection, origin));
     }
 

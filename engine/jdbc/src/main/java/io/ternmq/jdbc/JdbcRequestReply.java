@@ -16,6 +16,8 @@ import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogValidator;
+import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
@@ -32,12 +34,16 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Request-reply: tracks the requests that await a response. Responses are messages in a dedicated topic; each process
  * reads one partition of it while it has pending requests. Thread-safe.
  */
 final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcRequestReply.class);
+
     private static final int READ_COUNT = 256;
 
     /** The property that marks a response as a failure. The body of such a response is the failure reason. */
@@ -51,6 +57,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     private final int seed;
     private final PendingRequests waiting;
     private volatile long next = -1;
+    private volatile ReadHistory history = ReadHistory.NONE;
     private volatile @Nullable JdbcPartition replies;
 
     /** @param seed spreads processes over the reply partitions */
@@ -81,6 +88,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
             return reading.submit("finding the end of the reply partition", connection -> {
                 if (waiting.isEmpty() || next < 0) {
                     next = log.range(connection, mine).end();
+                    history = new LogValidator(log, topics).startingAt(connection, mine, next, ReadHistory.NONE);
                 }
                 replies = mine;
                 return mine.partition().id();
@@ -153,12 +161,20 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
             return null;
         }
         JdbcTopic topic = topics.cached(JdbcNames.REPLIES);
-        return new FetchRange(topic == null ? known : replyPartition(topic), next, READ_COUNT);
+        return new FetchRange(topic == null ? known : replyPartition(topic), next, READ_COUNT, history);
+    }
+
+    @Override
+    public void onDiverged(long offset) {
+        LOG.warn("The database has lost replies, as in a failover; reading them again from offset {}", offset);
+        next = Math.min(next, offset);
+        history = ReadHistory.NONE;
     }
 
     @Override
     public void onRows(FetchRange range, List<MessageRow> rows) {
         next = rows.get(rows.size() - 1).pos() + 1;
+        history = history.after(range.part(), rows.get(rows.size() - 1));
         for (MessageRow row : rows) {
             CompletableFuture<StoredMessage> pending = waiting.find(row.id());
             if (pending != null) {

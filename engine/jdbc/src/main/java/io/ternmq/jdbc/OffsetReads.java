@@ -11,6 +11,8 @@ import io.ternmq.jdbc.message.RowFilters;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogValidator;
+import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -23,9 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads by offset, with long polling. Thread-safe. */
 final class OffsetReads implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OffsetReads.class);
 
     private static final int READ_COUNT_MAX = 1_024;
 
@@ -37,6 +43,7 @@ final class OffsetReads implements AutoCloseable {
     private final LogTableReader log;
     private final LogPoller tail;
     private final JdbcTopics topics;
+    private final LogValidator validator;
     private final Scheduler scheduler;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
@@ -53,6 +60,7 @@ final class OffsetReads implements AutoCloseable {
         this.log = log;
         this.tail = tail;
         this.topics = topics;
+        this.validator = new LogValidator(log, topics);
         this.scheduler = scheduler;
     }
 
@@ -76,12 +84,14 @@ final class OffsetReads implements AutoCloseable {
         private final List<StoredMessage> messages = new ArrayList<>();
         private final CompletableFuture<ReadResponse> result = new CompletableFuture<>();
         private long next;
+        private ReadHistory history;
 
         PendingRead(ReadRequest request, Predicate<MessageRow> wanted, int group) {
             this.request = request;
             this.wanted = wanted;
             this.group = group;
             this.next = request.offset();
+            this.history = request.history() instanceof ReadHistory known ? known : ReadHistory.NONE;
         }
 
         private JdbcPartition part() {
@@ -90,7 +100,7 @@ final class OffsetReads implements AutoCloseable {
 
         private FetchRange next() {
             int count = Math.min(READ_COUNT_MAX, Math.max(SCAN_COUNT, request.countMax()));
-            return new FetchRange(part(), next, count);
+            return new FetchRange(part(), next, count, history);
         }
 
         boolean readNow(Connection connection) throws SQLException {
@@ -102,6 +112,7 @@ final class OffsetReads implements AutoCloseable {
             if (topics.isPaused(request.group())) {
                 return false;
             }
+            validate(connection);
             while (messages.isEmpty()) {
                 FetchRange range = next();
                 List<MessageRow> rows = log.read(connection, range);
@@ -113,20 +124,51 @@ final class OffsetReads implements AutoCloseable {
             return true;
         }
 
+        private void validate(Connection connection) throws SQLException {
+            if (!history.samples().isEmpty()) {
+                validator
+                        .divergences(connection, List.of(FetchRange.confirming(part(), history)))
+                        .values()
+                        .forEach(this::rewind);
+            }
+            history = validator.startingAt(connection, part(), next, history);
+        }
+
+        private synchronized void rewind(long offset) {
+            LOG.warn(
+                    "The database has lost messages of {} that group '{}' had read, as in a failover; reading again from offset {}",
+                    request.partition(),
+                    request.group(),
+                    Math.min(next, offset));
+            next = Math.min(next, offset);
+            history = ReadHistory.NONE;
+        }
+
+        @Override
+        public void onDiverged(long offset) {
+            rewind(offset);
+            result.complete(response());
+        }
+
         private synchronized void collect(JdbcPartition part, List<MessageRow> rows) {
+            MessageRow last = null;
             for (MessageRow row : rows) {
                 if (messages.size() == request.countMax()) {
-                    return;
+                    break;
                 }
+                last = row;
                 next = row.pos() + 1;
                 if (wanted.test(row)) {
                     messages.add(row.message(part, 1, group));
                 }
             }
+            if (last != null) {
+                history = history.after(part, last);
+            }
         }
 
         synchronized ReadResponse response() {
-            return new ReadResponse(List.copyOf(messages), next);
+            return new ReadResponse(List.copyOf(messages), next, history);
         }
 
         CompletableFuture<ReadResponse> await() {

@@ -89,7 +89,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {
-                return storeLateAck(handle, lateAck);
+                return storeLateAck(handle, lease.message().storedAt().toEpochMilli(), lateAck);
             }
         }
         topic.lanes().onChange(false);
@@ -103,12 +103,14 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         return handle.dueMs() < context.time().nowMs();
     }
 
-    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle handle, LateAcks.LateAck lateAck) {
+    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle handle, long storedMs, LateAcks.LateAck lateAck) {
         int part = handle.cursor().part();
         return context.reading()
-                .run(
-                        "acknowledging a message of '" + topic.topic() + "'",
-                        connection ->
-                                context.lateAcks().put(connection, topic.group().id(), part, handle.pos(), lateAck));
+                .submitChange("acknowledging a message of '" + topic.topic() + "'", connection -> {
+                    context.log().requireNotLost(connection, part, handle.pos(), foundMs -> foundMs == storedMs);
+                    context.lateAcks().put(connection, topic.group().id(), part, handle.pos(), lateAck);
+                    return true;
+                })
+                .thenAccept(stored -> {});
     }
 }

@@ -76,6 +76,14 @@ record ClaimRows(Dialect dialect) {
         dialect.update(connection, update, group, part, epoch);
     }
 
+    /** Like {@link #release}, and makes the next owner deliver everything from the offset on. */
+    void rewind(Connection connection, int group, int part, long epoch, long offset) throws SQLException {
+        dialect.mergeCheckpoint(connection, group, part);
+        String update = "UPDATE tern_claim SET mark = LEAST(done, ?), done = LEAST(done, ?), open = '', owner = NULL,"
+                + " epoch = epoch + 1, noted = $now WHERE grp = ? AND part = ? AND epoch = ?";
+        dialect.update(connection, update, offset, offset, group, part, epoch);
+    }
+
     /** Sets a group's committed offset. The epoch change fences the current owner, which restarts from that offset. */
     void set(Connection connection, int group, int part, long done) throws SQLException {
         put(connection, group, part, done);

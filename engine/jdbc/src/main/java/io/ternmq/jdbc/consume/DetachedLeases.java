@@ -75,7 +75,8 @@ public final class DetachedLeases {
     public Id detach(LeasedMessage lease) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         GroupTopic from = handle.from();
-        long nowMs = engine.clock().nowMs();
+        // The estimated time can lag, and settle() takes a message stored after the delivery for another one.
+        long nowMs = Math.max(engine.clock().nowMs(), lease.message().storedAt().toEpochMilli());
         synchronized (from) {
             handle.cursor().detach(handle.pos(), handle.lease(), nowMs);
         }
@@ -131,6 +132,7 @@ public final class DetachedLeases {
 
     private CompletableFuture<Id> settle(Id lease, long untilMs) {
         return engine.reading().submitChange("settling a message of '" + lease.topic + "'", connection -> {
+            engine.log().requireNotLost(connection, lease.part, lease.pos, storedMs -> storedMs <= lease.takenMs);
             if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, untilMs)) {
                 throw lost();
             }

@@ -4,8 +4,10 @@ import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.Group;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,8 +43,6 @@ final class GroupTopic {
     /** Prefetching continues for this long after a receive, since another one is likely to follow. */
     private static final long PREFETCH_LINGER_MS = 500;
 
-    private final Group group;
-
     private final String topic;
     private final Context context;
     private final LaneRouter lanes;
@@ -49,6 +50,7 @@ final class GroupTopic {
     private final MessageLookups lookups;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
+    private volatile Group group;
     private int members;
     private int turn;
     private int priorityTurns;
@@ -177,8 +179,8 @@ final class GroupTopic {
         return partition != null && partition.cursor == cursor;
     }
 
-    void claimed(JdbcPartition part, PartitionCursor cursor) {
-        OwnedPartition partition = new OwnedPartition(this, context, cursor, part);
+    void claimed(JdbcPartition part, PartitionCursor cursor, ReadHistory history) {
+        OwnedPartition partition = new OwnedPartition(this, context, cursor, part, history);
         synchronized (this) {
             owned.put(part.id(), partition);
         }
@@ -196,6 +198,41 @@ final class GroupTopic {
         if (partition != null) {
             context.tail().remove(partition);
         }
+    }
+
+    /** Continues as the group that now has this name, and drops the partitions that were claimed for the former. */
+    synchronized void replaceGroup(Group stored) {
+        List.copyOf(owned.keySet()).forEach(this::lost);
+        group = stored;
+    }
+
+    /** Returns the ranges that confirm what was read from those of the partitions that are owned. */
+    synchronized List<FetchRange> confirmations(List<Integer> parts) {
+        return parts.stream()
+                .filter(owned::containsKey)
+                .map(owned::get)
+                .map(OwnedPartition::confirmation)
+                .toList();
+    }
+
+    /** A partition whose cursor has read messages that the database has lost, from about the offset on. */
+    record Diverged(JdbcPartition part, long epoch, long offset) {}
+
+    /**
+     * Returns all diverged partitions.
+     *
+     * @param found the divergences that the caller has found, by partition id
+     */
+    synchronized List<Diverged> diverged(Map<Integer, Long> found) {
+        List<Diverged> diverged = new ArrayList<>();
+        owned.forEach((part, each) -> {
+            Long offset = found.get(part);
+            if (offset != null) {
+                each.divergedAt = OptionalLong.of(offset);
+            }
+            each.divergedAt.ifPresent(at -> diverged.add(new Diverged(each.part(), each.cursor.epoch(), at)));
+        });
+        return diverged;
     }
 
     /** Stops delivering from a partition, so that it can move to another process. */

@@ -3,9 +3,11 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A partition that this process owns and prefetches messages from. Guarded by the lock of the {@link GroupTopic}. */
@@ -34,9 +36,19 @@ final class OwnedPartition implements LogPoller.Subscriber {
     long fetchedAfter;
     boolean hasMore;
 
-    private JdbcPartition part;
+    /** Where the group must resume because the database has lost messages; empty while the cursor is valid. */
+    OptionalLong divergedAt = OptionalLong.empty();
 
-    OwnedPartition(GroupTopic topic, GroupTopic.Context context, PartitionCursor cursor, JdbcPartition part) {
+    private JdbcPartition part;
+    private ReadHistory history;
+
+    OwnedPartition(
+            GroupTopic topic,
+            GroupTopic.Context context,
+            PartitionCursor cursor,
+            JdbcPartition part,
+            ReadHistory history) {
+        this.history = history;
         this.topic = topic;
         this.context = context;
         this.cursor = cursor;
@@ -58,8 +70,20 @@ final class OwnedPartition implements LogPoller.Subscriber {
         synchronized (topic) {
             long from = topic.wantsRows() ? fetchOffset() : -1;
             fetchingAfter = topic.receives();
-            return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
+            return from < 0 ? null : new FetchRange(part(), from, READ_COUNT, history);
         }
+    }
+
+    FetchRange confirmation() {
+        return FetchRange.confirming(part(), history);
+    }
+
+    @Override
+    public void onDiverged(long offset) {
+        synchronized (topic) {
+            divergedAt = OptionalLong.of(offset);
+        }
+        context.checkpointRequest().run();
     }
 
     @Override
@@ -73,7 +97,9 @@ final class OwnedPartition implements LogPoller.Subscriber {
     private long fetchOffset() {
         boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && cursor.prefetchedBytes() > 0;
         boolean isAllowed = context.tail().limit().allows(topic::heldBytes);
-        return isRevoked || isEnough || !isAllowed ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        return isRevoked || divergedAt.isPresent() || isEnough || !isAllowed
+                ? -1
+                : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
     /** Returns whether the log may hold unfetched messages that were stored before the given receive began. */
@@ -104,6 +130,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
     public void onRows(FetchRange range, List<MessageRow> rows) {
         synchronized (topic) {
             cursor.read(range.from(), rows);
+            history = history.after(range.part(), rows.get(rows.size() - 1));
         }
         topic.lanes().onChange(false);
         topic.serve();

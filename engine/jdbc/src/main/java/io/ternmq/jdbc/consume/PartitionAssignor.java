@@ -3,6 +3,8 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.jdbc.read.LogValidator;
+import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -56,14 +59,19 @@ final class PartitionAssignor {
     private final JdbcTopics topics;
     private final Processes processes;
     private final ClaimRows rows;
+    private final LogValidator validator;
     private final GroupTopic.Context context;
     private final Duration heartbeatInterval;
     private final Map<String, GroupTopic> consumed = new ConcurrentHashMap<>();
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Long> revokedAtMs = new HashMap<>();
+    private final Map<StrayClaim, Long> straySinceMs = new HashMap<>();
     private final CheckpointPace pace = new CheckpointPace();
     private final AtomicBoolean isCheckpointPending = new AtomicBoolean();
     private volatile boolean closed;
+
+    /** A claim of a live process that does not consume the partition. */
+    private record StrayClaim(int group, int part, long epoch) {}
 
     private record Member(Processes.Registration joined, Runnable events) {}
 
@@ -76,6 +84,7 @@ final class PartitionAssignor {
         this.topics = context.topics();
         this.processes = context.processes();
         this.rows = new ClaimRows(dialect);
+        this.validator = new LogValidator(context.log(), topics);
         this.heartbeatInterval = heartbeatInterval;
     }
 
@@ -235,7 +244,7 @@ final class PartitionAssignor {
         }
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
-            topics.refreshGroup(connection, each.group().name());
+            followCatalog(connection, each);
             isBelowShare |= balance(connection, each);
             each.lanes().onHeartbeat(processes.hasOpenLanes(each.group().name(), each.topic()));
             each.serve(); // resume delivery, which is paused while heartbeats fail
@@ -249,6 +258,20 @@ final class PartitionAssignor {
             members.values().forEach(member -> member.events().run());
         }
         return true;
+    }
+
+    /** Follows a topic or group that was created again, for example because a failover lost its first creation. */
+    private void followCatalog(Connection connection, GroupTopic groupTopic) throws SQLException {
+        if (topics.cached(groupTopic.topic()) == null) {
+            topics.refresh(connection, groupTopic.topic());
+        }
+        String name = groupTopic.group().name();
+        topics.refreshGroup(connection, name);
+        int id = topics.cachedGroupId(name);
+        if (id != groupTopic.group().id() && (id != 0 || groupTopic.wantsRows())) {
+            LOG.warn("Group '{}' was deleted, or lost in a failover; continuing with a new group of that name", name);
+            groupTopic.replaceGroup(topics.loadOrCreateGroup(connection, name));
+        }
     }
 
     private Map<String, Set<String>> others() {
@@ -267,7 +290,10 @@ final class PartitionAssignor {
                 rows.of(connection, groupTopic.group().id());
         groupTopic.epochs().forEach((part, epoch) -> {
             ClaimRows.Claim claim = claims.get(part);
-            if (claim == null || claim.epoch() != epoch) {
+            if (claim == null
+                    || claim.epoch() != epoch
+                    || !claim.owner().equals(Optional.of(processes.id()))
+                    || all.stream().noneMatch(each -> each.id() == part)) {
                 // the group was reset or deleted, or another process took over the partition while this process was
                 // paused
                 groupTopic.lost(part);
@@ -294,7 +320,42 @@ final class PartitionAssignor {
                 left--;
             }
         }
+        releaseStrayClaims(connection, groupTopic, all, claims);
         return left > 0;
+    }
+
+    /** Repeats releases that a failover has lost. No other process could claim those partitions while the owner lives. */
+    private void releaseStrayClaims(
+            Connection connection, GroupTopic groupTopic, List<JdbcPartition> all, Map<Integer, ClaimRows.Claim> claims)
+            throws SQLException {
+        Group group = groupTopic.group();
+        long nowMs = context.time().nowMs();
+        long graceMs = heartbeatInterval.toMillis();
+        straySinceMs
+                .values()
+                .removeIf(sinceMs -> nowMs - sinceMs > context.time().lease().toMillis());
+        for (JdbcPartition part : all) {
+            ClaimRows.Claim claim = claims.get(part.id());
+            if (claim == null || claim.owner().isEmpty() || groupTopic.owns(part.id())) {
+                continue;
+            }
+            String owner = claim.owner().get();
+            boolean isStray = owner.equals(processes.id())
+                    || (processes.isAlive(owner) && !processes.consumes(owner, group.name(), groupTopic.topic()));
+            // A process that is just joining or leaving looks the same for a moment.
+            if (isStray
+                    && nowMs
+                                    - straySinceMs.computeIfAbsent(
+                                            new StrayClaim(group.id(), part.id(), claim.epoch()), any -> nowMs)
+                            >= graceMs) {
+                LOG.warn(
+                        "Releasing {} of group '{}', which process {} has claimed but does not consume",
+                        part.partition(),
+                        group.name(),
+                        owner);
+                rows.release(connection, group.id(), part.id(), claim.epoch());
+            }
+        }
     }
 
     private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition part) throws SQLException {
@@ -315,7 +376,7 @@ final class PartitionAssignor {
         }
         PartitionCursor cursor =
                 new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
-        groupTopic.claimed(part, cursor);
+        groupTopic.claimed(part, cursor, validator.startingAt(connection, part, cursor.next(), ReadHistory.NONE));
         checkpoint(connection, groupTopic);
         return true;
     }
@@ -355,6 +416,7 @@ final class PartitionAssignor {
 
     /** In-flight messages are checkpointed with their leases, so that the next owner does not redeliver them early. */
     private void release(Connection connection, GroupTopic groupTopic, int part) throws SQLException {
+        dropDiverged(connection, groupTopic, List.of(part));
         ClaimCheckpoint last = groupTopic.finalCheckpoint(part);
         if (last != null) {
             groupTopic.lost(part); // from here on, the partition's messages are acknowledged through the database
@@ -390,7 +452,18 @@ final class PartitionAssignor {
     }
 
     private void checkpoint(Connection connection, GroupTopic groupTopic) throws SQLException {
-        List<PartitionCursor.PendingCheckpoint> changed = groupTopic.pendingCheckpoints(pace.aheadMs());
+        List<PartitionCursor.PendingCheckpoint> pending = groupTopic.pendingCheckpoints(pace.aheadMs());
+        try {
+            dropDiverged(
+                    connection,
+                    groupTopic,
+                    pending.stream().map(each -> each.cursor().part()).toList());
+        } catch (SQLException | RuntimeException e) {
+            groupTopic.onCheckpointFailed(pending);
+            throw e;
+        }
+        List<PartitionCursor.PendingCheckpoint> changed =
+                pending.stream().filter(each -> groupTopic.owns(each.cursor())).toList();
         for (int from = 0; from < changed.size(); from += CHECKPOINT_BATCH_MAX) {
             List<PartitionCursor.PendingCheckpoint> some =
                     changed.subList(from, Math.min(changed.size(), from + CHECKPOINT_BATCH_MAX));
@@ -411,6 +484,28 @@ final class PartitionAssignor {
         }
         if (!changed.isEmpty()) {
             groupTopic.serve();
+        }
+    }
+
+    /**
+     * Validates the cursors of these partitions before their progress is stored, and gives up every cursor that has
+     * read messages which the database has lost. Its checkpoint would acknowledge the messages that now have those
+     * offsets.
+     */
+    private void dropDiverged(Connection connection, GroupTopic groupTopic, List<Integer> parts) throws SQLException {
+        List<GroupTopic.Diverged> diverged =
+                groupTopic.diverged(validator.divergences(connection, groupTopic.confirmations(parts)));
+        for (GroupTopic.Diverged each : diverged) {
+            LOG.warn(
+                    "The database has lost messages of {} that group '{}' had read, as in a failover; resuming at or before offset {}",
+                    each.part().partition(),
+                    groupTopic.group().name(),
+                    each.offset());
+            rows.rewind(connection, groupTopic.group().id(), each.part().id(), each.epoch(), each.offset());
+            groupTopic.lost(each.part().id());
+        }
+        if (!diverged.isEmpty() && !closed) {
+            CompletableFuture<Boolean> unused = heartbeat();
         }
     }
 

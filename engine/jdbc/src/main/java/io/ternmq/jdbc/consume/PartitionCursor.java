@@ -128,6 +128,10 @@ final class PartitionCursor {
         return committed;
     }
 
+    long next() {
+        return next;
+    }
+
     long epoch() {
         return epoch;
     }

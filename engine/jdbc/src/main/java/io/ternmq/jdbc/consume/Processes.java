@@ -158,6 +158,12 @@ final class Processes {
             registered = text;
         }
         refresh(connection);
+        List<Registration> expected = Registration.parseAll(text);
+        if (alive.stream().anyMatch(row -> row.id().equals(id) && !row.members().equals(expected))) {
+            // a failover has lost the last change of the members
+            register(connection, text);
+            refresh(connection);
+        }
     }
 
     private void register(Connection connection, String text) throws SQLException {
@@ -256,6 +262,11 @@ final class Processes {
         List<String> base =
                 having(each -> each.shares(group, topic) && each.lane().isEmpty());
         return base.isEmpty() ? having(each -> each.shares(group, topic)) : base;
+    }
+
+    /** Returns whether a process had a member that leases the topic's messages for the group at the last refresh. */
+    boolean consumes(String process, String group, String topic) {
+        return having(each -> each.shares(group, topic)).contains(process);
     }
 
     private List<String> having(Predicate<Registration> member) {

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -40,6 +41,7 @@ public final class LogPoller {
     private final Session session;
     private final LogTableReader log;
     private final JdbcTopics topics;
+    private final LogValidator validator;
     private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
@@ -64,6 +66,13 @@ public final class LogPoller {
          * @param rows not empty; the first may be beyond the requested offset if earlier messages were deleted
          */
         void onRows(FetchRange range, List<MessageRow> rows);
+
+        /**
+         * Called instead of {@link #onRows} if the database has lost messages of the range's history.
+         *
+         * @param offset where to read again, unless the subscriber is still before it
+         */
+        void onDiverged(long offset);
 
         /**
          * Called after each fetch, and after {@link #onRows} if there were any.
@@ -95,6 +104,7 @@ public final class LogPoller {
         this.session = session;
         this.log = log;
         this.topics = topics;
+        this.validator = new LogValidator(log, topics);
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
@@ -222,7 +232,8 @@ public final class LogPoller {
                 }
             }
             int rowsEach = ReadAheadLimit.STATEMENT_ROWS_MAX / Math.max(1, ranges.size());
-            ranges.replaceAll(range -> new FetchRange(range.part(), range.from(), Math.min(range.count(), rowsEach)));
+            ranges.replaceAll(range ->
+                    new FetchRange(range.part(), range.from(), Math.min(range.count(), rowsEach), range.history()));
             try {
                 hasChanged = !ranges.isEmpty() && poll(active, ranges);
                 found |= hasChanged;
@@ -243,7 +254,15 @@ public final class LogPoller {
                 session.call("reading", connection -> log.fetch(connection, ranges, bytesMax));
         boolean found = false;
         for (int i = 0; i < result.rows().size(); i++) {
-            found |= deliver(active.get(i), ranges.get(i), result.rows().get(i));
+            FetchRange range = ranges.get(i);
+            OptionalLong diverged = result.unconfirmed().get(i)
+                    ? session.call("validating a position", connection -> validator.divergence(connection, range))
+                    : OptionalLong.empty();
+            if (diverged.isPresent()) {
+                active.get(i).onDiverged(diverged.getAsLong());
+                continue;
+            }
+            found |= deliver(active.get(i), range, result.rows().get(i));
             active.get(i).onFetched(result.rows().get(i).size() == ranges.get(i).count());
         }
         followLog(ranges, result.log());
@@ -288,7 +307,7 @@ public final class LogPoller {
     private void followLog(List<FetchRange> ranges, long newest) {
         for (FetchRange range : ranges) {
             JdbcPartition part = range.part();
-            boolean isBehind = part.log() < newest;
+            boolean isBehind = part.log() != newest;
             boolean isPastSpan = range.from() >= part.begin() && !missingSince.isEmpty();
             if (isBehind || isPastSpan) {
                 String topic = part.partition().topic();

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.read;
 
+import io.ternmq.LeaseLostException;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.AppendPosition;
@@ -11,8 +12,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +39,9 @@ public final class LogTableReader {
      *
      * @param log the number of the current log
      * @param rows the rows of each range, in order and contiguous; the first may be beyond the requested offset
+     * @param unconfirmed the ranges whose history ends with a message that was not found; see {@link LogValidator}
      */
-    record FetchResult(long log, List<List<MessageRow>> rows) {}
+    record FetchResult(long log, List<List<MessageRow>> rows, BitSet unconfirmed) {}
 
     /**
      * Fetches several ranges with one statement. Each range is read from a single log table.
@@ -58,10 +63,28 @@ public final class LogTableReader {
             values.addAll(List.of(found.size(), range.part().id(), range.begin(), range.begin() + range.count()));
             found.add(new ArrayList<>());
         }
+        BitSet unconfirmed = new BitSet();
+        for (int i = 0; i < ranges.size(); i++) {
+            FetchRange range = ranges.get(i);
+            ReadHistory.Sample last = range.history().last();
+            if (last != null) {
+                unconfirmed.set(
+                        i,
+                        last.pos() >= range.part().begin()
+                                || range.history().part() != range.part().id());
+                text.append(" UNION ALL (SELECT ?, pos, id, sent_at, stored_at, NULL, 0, NULL FROM ")
+                        .append(range.part().spanOf(last.pos()).table())
+                        .append(" WHERE part = ? AND pos = ? AND sent_at = ? AND stored_at = ?)");
+                values.addAll(
+                        List.of(ranges.size() + i, range.part().id(), last.pos(), last.sentMs(), last.storedMs()));
+            }
+        }
         long log = 0;
         for (Found row : dialect.query(connection, text.toString(), Found::of, values.toArray())) {
             if (row.range() < 0) {
                 log = row.pos();
+            } else if (row.range() >= ranges.size()) {
+                unconfirmed.clear(row.range() - ranges.size());
             } else {
                 found.get(row.range()).add(row);
             }
@@ -72,7 +95,7 @@ public final class LogTableReader {
             rows.add(contiguous(connection, ranges.get(i), found.get(i), bytesLeft));
             bytesLeft -= rows.get(i).stream().mapToLong(MessageRow::heapBytes).sum();
         }
-        return new FetchResult(log, rows);
+        return new FetchResult(log, rows, unconfirmed);
     }
 
     /** A row whose body may not be loaded yet. */
@@ -134,11 +157,14 @@ public final class LogTableReader {
         return rows;
     }
 
-    /** Reads contiguous rows from one log table; empty if the first requested row is not there yet. */
+    /**
+     * Reads contiguous rows from one log table. Empty if the first requested row is not there yet, or if the range's
+     * history is not confirmed.
+     */
     public List<MessageRow> read(Connection connection, FetchRange range) throws SQLException {
-        List<MessageRow> rows =
-                fetch(connection, List.of(range), Long.MAX_VALUE).rows().get(0);
-        return rows.isEmpty() || rows.get(0).pos() > range.begin() ? List.of() : rows;
+        FetchResult result = fetch(connection, List.of(range), Long.MAX_VALUE);
+        List<MessageRow> rows = result.rows().get(0);
+        return rows.isEmpty() || result.unconfirmed().get(0) || rows.get(0).pos() > range.begin() ? List.of() : rows;
     }
 
     /** Reads one message; null if it was deleted. */
@@ -148,6 +174,42 @@ public final class LogTableReader {
         }
         List<MessageRow> rows = read(connection, new FetchRange(part, position, 1));
         return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    Optional<ReadHistory.Sample> sample(Connection connection, JdbcPartition part, long position) throws SQLException {
+        String select =
+                "SELECT sent_at, stored_at FROM " + part.spanOf(position).table() + " WHERE part = ? AND pos = ?";
+        return dialect.first(
+                connection,
+                select,
+                row -> new ReadHistory.Sample(position, row.getLong(1), row.getLong(2)),
+                part.id(),
+                position);
+    }
+
+    /**
+     * Rejects the outcome of a delivered message that the database has lost, because it would apply to the message
+     * that gets the same offset.
+     *
+     * @param isDelivered tests whether a store time can be that of the delivered message
+     * @throws LeaseLostException if the message is lost
+     */
+    public void requireNotLost(Connection connection, int partId, long position, LongPredicate isDelivered)
+            throws SQLException {
+        String select = "SELECT " + JdbcPartition.COLUMNS
+                + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE p.id = ?";
+        for (JdbcPartition part : dialect.query(connection, select, JdbcPartition::read, partId)) {
+            Optional<ReadHistory.Sample> stored = sample(connection, part, position);
+            boolean isDeleted = stored.isEmpty()
+                    && position < range(connection, part).end()
+                    && sample(connection, part, position).isEmpty();
+            if (!isDeleted
+                    && stored.filter(found -> isDelivered.test(found.storedMs()))
+                            .isEmpty()) {
+                throw new LeaseLostException(
+                        "the database has lost message " + position + " of " + part.partition() + ", as in a failover");
+            }
+        }
     }
 
     public OffsetRange range(Connection connection, JdbcPartition part) throws SQLException {

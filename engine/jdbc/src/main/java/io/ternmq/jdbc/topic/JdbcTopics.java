@@ -322,21 +322,29 @@ public final class JdbcTopics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.submit("creating group '" + name + "'", connection -> {
-            Group found = loadGroup(connection, name);
-            if (found == null) {
-                if (isLimited) {
-                    CatalogLimit.GROUPS.requireCapacity(connection, dialect, 1);
-                }
-                dialect.insertIfAbsent(
-                        connection, "INSERT INTO tern_grp (name, attempts) VALUES (?, ?)", name, 1 + RETRIES);
-                found = loadGroup(connection, name);
+        return session.submit(
+                "creating group '" + name + "'", connection -> loadOrCreateGroup(connection, name, isLimited));
+    }
+
+    /** Reloads a group or creates it, on the thread that holds the connection. */
+    public Group loadOrCreateGroup(Connection connection, String name) throws SQLException {
+        return loadOrCreateGroup(connection, name, false);
+    }
+
+    private Group loadOrCreateGroup(Connection connection, String name, boolean isLimited) throws SQLException {
+        Group found = loadGroup(connection, name);
+        if (found == null) {
+            if (isLimited) {
+                CatalogLimit.GROUPS.requireCapacity(connection, dialect, 1);
             }
-            if (found == null) {
-                throw new InvalidRequestException("group: '" + name + "' was deleted while it was being created");
-            }
-            return found;
-        });
+            dialect.insertIfAbsent(
+                    connection, "INSERT INTO tern_grp (name, attempts) VALUES (?, ?)", name, 1 + RETRIES);
+            found = loadGroup(connection, name);
+        }
+        if (found == null) {
+            throw new InvalidRequestException("group: '" + name + "' was deleted while it was being created");
+        }
+        return found;
     }
 
     /** Reloads a group, on the thread that holds the connection. */

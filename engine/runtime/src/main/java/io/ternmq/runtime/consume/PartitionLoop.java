@@ -31,6 +31,7 @@ final class PartitionLoop {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private @Nullable CompletableFuture<ReadResponse> reading;
     private @Nullable ReadBatch handled;
+    private @Nullable Object history;
     private long offset;
     private boolean started;
     private boolean paused;
@@ -110,7 +111,7 @@ final class PartitionLoop {
             return;
         }
         int count = plan.concurrency() * topic.countMax();
-        reading = engine.read(new ReadRequest(plan.group(), partition, offset, topic.filter(), count, WAIT));
+        reading = engine.read(new ReadRequest(plan.group(), partition, offset, topic.filter(), count, WAIT, history));
         CompletableFuture<ReadResponse> unused = reading.whenComplete(this::onResponse);
     }
 
@@ -119,6 +120,7 @@ final class PartitionLoop {
         synchronized (this) {
             reading = null;
             if (response != null && !stopping) {
+                history = response.history();
                 if (response.messages().isEmpty()) {
                     advance(response.nextOffset());
                 } else if (!paused) {

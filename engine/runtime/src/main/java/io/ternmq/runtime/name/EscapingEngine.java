@@ -222,14 +222,22 @@ public final class EscapingEngine implements Engine {
             return engine.read(request);
         }
         CompletableFuture<ReadResponse> read = engine.read(new ReadRequest(
-                group, from, request.offset(), request.filter(), request.countMax(), request.waitAtMost()));
+                group,
+                from,
+                request.offset(),
+                request.filter(),
+                request.countMax(),
+                request.waitAtMost(),
+                request.history()));
         Spelling spelling = from.topic().startsWith(RETRY_PREFIX)
                 ? new Spelling(writtenEscaped)
                 : Spelling.of(request.partition().topic());
         CompletableFuture<ReadResponse> shown = map(
                 read,
                 response -> new ReadResponse(
-                        response.messages().stream().map(spelling::shown).toList(), response.nextOffset()));
+                        response.messages().stream().map(spelling::shown).toList(),
+                        response.nextOffset(),
+                        response.history()));
         var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // propagates a cancellation
         return shown;
     }

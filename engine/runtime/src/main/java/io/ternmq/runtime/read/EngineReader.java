@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Reads partitions round-robin. Not thread-safe. */
 final class EngineReader implements Reader, OpenReceivers.Entry {
@@ -50,6 +51,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private final Plan plan;
     private final Map<Partition, Long> next = new LinkedHashMap<>();
     private final Map<Partition, PendingPoll> pendingPolls = new HashMap<>();
+    private final Map<Partition, @Nullable Object> histories = new HashMap<>();
     private final Set<Partition> paused = new HashSet<>();
     private final ReadAhead readAhead;
     private Instant nextRefresh;
@@ -240,7 +242,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     private ReadRequest request(Partition partition, int countMax, Duration wait) {
-        return new ReadRequest(plan.group(), partition, position(partition), plan.filter(), countMax, wait);
+        return new ReadRequest(
+                plan.group(), partition, position(partition), plan.filter(), countMax, wait, histories.get(partition));
     }
 
     private void collect(Partition partition, ReadResponse response, List<ReceivedMessage> messages) {
@@ -249,6 +252,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
             messages.add(new EngineReceivedMessage(received.get(i), converters));
         }
         hasSeenBacklog |= ReadAhead.isBacklog(response);
+        histories.put(partition, response.history());
         move(partition, response.nextOffset());
     }
 
@@ -321,6 +325,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private void jump(Partition partition, long offset) {
         caughtUpReads = 0;
         readAhead.discard(partition);
+        histories.remove(partition);
         move(partition, offset);
     }
 

@@ -57,12 +57,14 @@ public final class LatestStart {
     private CompletableFuture<Void> skipExisting(Map<Partition, Long> ends) {
         boolean isEmpty = ends.values().stream().allMatch(end -> end == 0);
         if (isEmpty || peerStartGrace.isZero()) {
-            return engine.commit(group, ends);
+            return engine.commit(group, ends).exceptionallyCompose(Positions::notStarted);
         }
         CompletableFuture<Set<Partition>> later = new CompletableFuture<>();
         engine.schedule(peerStartGrace, () -> later.complete(ends.keySet()));
         return later.thenCompose(this::hasCommitted)
-                .thenCompose(started -> started ? CompletableFuture.allOf() : engine.commit(group, ends));
+                .thenCompose(started -> started
+                        ? CompletableFuture.allOf()
+                        : engine.commit(group, ends).exceptionallyCompose(Positions::notStarted));
     }
 
     private CompletableFuture<Boolean> hasCommitted(Set<Partition> partitions) {

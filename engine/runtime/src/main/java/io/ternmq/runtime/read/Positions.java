@@ -93,15 +93,16 @@ public final class Positions {
                 .filter(partition -> before == null || !before.contains(partition))
                 .toList();
         return commitInitial(added, before == null)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(notStarted(failure)))
+                .exceptionallyCompose(Positions::notStarted)
                 .thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
     }
 
     /** Consumption has not started, whether or not the initial offsets were stored, and a retry is safe. */
-    private static Throwable notStarted(Throwable failure) {
-        return Awaiting.cause(failure) instanceof OutcomeUnknownException unknown
-                ? new UnavailableException("cannot start consuming: " + unknown.getMessage(), unknown)
-                : failure;
+    static <T> CompletableFuture<T> notStarted(Throwable failure) {
+        return CompletableFuture.failedFuture(
+                Awaiting.cause(failure) instanceof OutcomeUnknownException unknown
+                        ? new UnavailableException("cannot start consuming: " + unknown.getMessage(), unknown)
+                        : failure);
     }
 
     private CompletableFuture<Void> commitInitial(List<Partition> added, boolean isInitial) {

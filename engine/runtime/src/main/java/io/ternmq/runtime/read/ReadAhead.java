@@ -92,10 +92,11 @@ final class ReadAhead {
         int count = Math.min(request.countMax(), messages.size());
         long nextOffset = count < messages.size() ? messages.get(count).offset() : response.nextOffset();
         if (count < messages.size() || !following.isEmpty()) {
-            var rest = new ReadResponse(messages.subList(count, messages.size()), response.nextOffset());
+            var rest = new ReadResponse(
+                    messages.subList(count, messages.size()), response.nextOffset(), response.history());
             fetched.put(request.partition(), new Fetched(nextOffset, rest, following));
         }
-        return new ReadResponse(messages.subList(0, count), nextOffset);
+        return new ReadResponse(messages.subList(0, count), nextOffset, response.history());
     }
 
     /**
@@ -110,7 +111,14 @@ final class ReadAhead {
     }
 
     private static ReadRequest at(ReadRequest request, long offset, int countMax) {
-        return new ReadRequest(request.group(), request.partition(), offset, request.filter(), countMax, Duration.ZERO);
+        return new ReadRequest(
+                request.group(),
+                request.partition(),
+                offset,
+                request.filter(),
+                countMax,
+                Duration.ZERO,
+                request.history());
     }
 
     void discard(Partition partition) {

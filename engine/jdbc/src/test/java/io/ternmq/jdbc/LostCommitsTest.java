@@ -1,0 +1,188 @@
+package io.ternmq.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.LeaseLostException;
+import io.ternmq.Message;
+import io.ternmq.Reader;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.TernMQ;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Queries;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * One transaction puts the tables back to an earlier state. To a running process, that is a failover to an asynchronous
+ * standby behind a proxy: no connection breaks.
+ */
+class LostCommitsTest {
+
+    private static final String[] NEW =
+            IntStream.range(0, 8).mapToObj(i -> "new-" + i).toArray(String[]::new);
+
+    @ParameterizedTest
+    @EnumSource
+    void aConsumerGetsTheMessagesThatReuseLostOffsets(DatabaseKind kind) throws SQLException {
+        DatabaseServer database = DatabaseServer.shared(kind);
+        try (TernMQ mq = open(database, "lostc_")) {
+            List<ReceivedMessage> received = new CopyOnWriteArrayList<>();
+            mq.consumer("billing").on("orders", received::add).start();
+            send(mq, "kept", "lost-1", "lost-2", "lost-3");
+            await().atMost(Delivered.TIMEOUT).until(() -> received.size() == 4);
+            ReceivedMessage lost = received.stream()
+                    .filter(each -> each.text().equals("lost-2"))
+                    .findAny()
+                    .orElseThrow();
+
+            loseFrom(1, kind, "lostc_");
+            send(mq, NEW);
+
+            await().atMost(Delivered.TIMEOUT)
+                    .untilAsserted(() -> assertThat(received)
+                            .extracting(ReceivedMessage::text)
+                            .contains(NEW));
+            try (Connection connection = database.connect()) {
+                connection.setAutoCommit(false);
+                assertThatThrownBy(() -> mq.once(lost, connection)).isInstanceOf(LeaseLostException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReaderGoesBackAlthoughTheEndHasPassedItsPosition(DatabaseKind kind) {
+        try (TernMQ mq = open(DatabaseServer.shared(kind), "lostr_");
+                Reader reader = mq.reader("orders").open()) {
+            send(mq, "kept");
+            assertThat(read(reader, 1)).containsExactly("kept");
+            send(mq, "lost-1", "lost-2");
+            assertThat(read(reader, 2)).hasSize(2);
+
+            loseFrom(1, kind, "lostr_");
+            send(mq, NEW);
+
+            assertThat(read(reader, NEW.length)).containsExactly(NEW);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aBroadcastConsumerGetsTheMessagesThatReuseLostOffsets(DatabaseKind kind) {
+        try (TernMQ mq = open(DatabaseServer.shared(kind), "lostb_")) {
+            List<String> texts = new CopyOnWriteArrayList<>();
+            mq.consumer("caches")
+                    .broadcast()
+                    .on("orders", message -> texts.add(message.text()))
+                    .start();
+            send(mq, "lost-1", "lost-2");
+            await().atMost(Delivered.TIMEOUT).until(() -> texts.size() == 2);
+
+            loseFrom(0, kind, "lostb_");
+            send(mq, NEW);
+
+            await().atMost(Delivered.TIMEOUT)
+                    .untilAsserted(() -> assertThat(texts).contains(NEW));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aConsumerFollowsATopicAndAGroupWhoseCreationWasLost(DatabaseKind kind) {
+        DatabaseServer database = DatabaseServer.shared(kind);
+        try (TernMQ mq = open(database, "lostt_")) {
+            Delivered delivered = new Delivered(mq, "orders");
+            database.execute(
+                    "BEGIN",
+                    "DELETE FROM lostt_topic",
+                    "DELETE FROM lostt_part",
+                    "DELETE FROM lostt_grp",
+                    "DELETE FROM lostt_claim",
+                    "COMMIT");
+            await().atMost(Delivered.TIMEOUT)
+                    .until(() -> Queries.number(database.url(), "SELECT count(*) FROM lostt_grp") == 1);
+
+            try (TernMQ other = open(database, "lostt_")) {
+                send(other, NEW);
+            }
+
+            delivered.awaitAll(NEW);
+        }
+    }
+
+    @Test
+    void aPartitionWhoseReleaseWasLostIsConsumedAgain() {
+        DatabaseServer database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
+        try (TernMQ former = TernMQ.at(database.url())
+                        .set("prefix", "losts_")
+                        .instance("former")
+                        .open();
+                TernMQ mq = open(database, "losts_")) {
+            var unused = new Delivered(former, "other");
+            Delivered delivered = new Delivered(mq, "orders");
+            database.execute(
+                    "UPDATE losts_claim SET epoch = epoch - 1, owner = (SELECT id FROM losts_process WHERE id LIKE 'former%')"
+                            + " WHERE grp = (SELECT id FROM losts_grp WHERE name = 'g-orders')");
+
+            send(mq, NEW);
+
+            delivered.awaitAll(NEW);
+        }
+    }
+
+    @Test
+    void theSecondHostOfAMySqlUrlIsWritable() {
+        String url = DatabaseServer.shared(DatabaseKind.MYSQL).url().replace("//", "//127.0.0.1:1,");
+        try (TernMQ mq = TernMQ.at(url).set("prefix", "second_").open()) {
+            Delivered delivered = new Delivered(mq, "orders");
+            send(mq, "paid");
+            delivered.awaitAll("paid");
+        }
+    }
+
+    private static TernMQ open(DatabaseServer database, String prefix) {
+        TernMQ mq = TernMQ.at(database.url())
+                .set("prefix", prefix)
+                .set("beat", "1s")
+                .open();
+        mq.admin().putTopic("orders", 1);
+        return mq;
+    }
+
+    private static void send(TernMQ mq, String... texts) {
+        for (String text : texts) {
+            mq.send(Message.to("orders").body(text));
+        }
+    }
+
+    private static List<String> read(Reader reader, int count) {
+        List<String> texts = new ArrayList<>();
+        await().atMost(Delivered.TIMEOUT).pollInSameThread().until(() -> {
+            reader.read(100, Duration.ofMillis(100)).forEach(message -> texts.add(message.text()));
+            return texts.size() >= count;
+        });
+        return texts;
+    }
+
+    /** Leaves the checkpoints as they are, which is worse than any failover does. */
+    private static void loseFrom(long offset, DatabaseKind kind, String prefix) {
+        List<String> statements =
+                new ArrayList<>(List.of("BEGIN", "DELETE FROM " + prefix + "log_0 WHERE pos >= " + offset));
+        if (!kind.isPostgres()) {
+            statements.add("UPDATE " + prefix + "part SET `next` = " + offset);
+        }
+        statements.add("COMMIT");
+        DatabaseServer.shared(kind).execute(statements.toArray(String[]::new));
+    }
+}
