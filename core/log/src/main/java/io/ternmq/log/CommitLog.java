@@ -527,8 +527,8 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Appends committed entries from the leader. Skips the entries that are already in the log and verifies that the
-     * rest continue the log. Then writes them, indexes their messages, applies their control records to the state, and
+     * Appends committed entries from the leader. Skips the entries that are identical to those in the log and verifies
+     * that the rest continue the log. Then writes them, indexes their messages, applies their control records to the state, and
      * publishes them.
      *
      * <p>If the disk is full, the entries are indexed and applied but not yet written. The next call retries the write
@@ -536,7 +536,8 @@ public final class CommitLog implements AutoCloseable {
      *
      * @param bytes whole entries; a trailing partial entry is left in the buffer
      * @return whether all consumed entries are written
-     * @throws DivergentEntryException if an entry is corrupt or does not continue this log; no entry was appended
+     * @throws DivergentEntryException if an entry is corrupt, differs from the local one or does not continue this log;
+     *     no entry was appended
      */
     public boolean appendReplicated(ByteBuffer bytes) {
         logFailureLatch.check();
@@ -544,7 +545,8 @@ public final class CommitLog implements AutoCloseable {
             return false;
         }
         if (applier == null) {
-            applier = new ReplicatedEntryApplier(entries, indexes, state, flusher.logId());
+            applier = new ReplicatedEntryApplier(
+                    entries, files, new EntryLocator(flusher::logId), indexes, state, flusher.logId());
         }
         long begin = endPosition();
         try {

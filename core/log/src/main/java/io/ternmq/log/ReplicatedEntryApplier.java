@@ -1,6 +1,7 @@
 package io.ternmq.log;
 
 import io.ternmq.log.index.QueueIndex;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,13 +11,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicatedEntryApplier {
     private final EntryBuilder entries;
+    private final SegmentFiles files;
+    private final EntryLocator locator;
     private final Indexes indexes;
     private final LogState state;
     private final long logId;
     private final EntryView view = new EntryView();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
 
-    ReplicatedEntryApplier(EntryBuilder entries, Indexes indexes, LogState state, long logId) {
+    ReplicatedEntryApplier(
+            EntryBuilder entries,
+            SegmentFiles files,
+            EntryLocator locator,
+            Indexes indexes,
+            LogState state,
+            long logId) {
+        this.files = files;
+        this.locator = locator;
         this.entries = entries;
         this.indexes = indexes;
         this.state = state;
@@ -35,21 +46,58 @@ final class ReplicatedEntryApplier {
         }
     }
 
-    /** Skips entries that are redelivered after a restart. The last of them must match the last entry of this log. */
+    /** Skips the entries that this log already has, such as those that are redelivered after a restart. */
     private void skipExisting(ByteBuffer bytes) {
         ChainLink end = entries.nextLink();
-        while (bytes.remaining() >= EntryLayout.HEADER_BYTES) {
-            view.wrap(bytes, bytes.position());
-            if (view.position() >= end.position() || bytes.remaining() < view.totalBytes()) {
-                return;
-            }
-            requireValid(view.headerProblem(view.position(), logId), view.position());
-            boolean isLast = view.next().position() == end.position();
-            if (view.next().position() > end.position() || (isLast && view.checksum() != end.previousChecksum())) {
-                throw new DivergentEntryException("entry at " + view.position()
-                        + ": differs from the local entry at that position (expected: the same on all nodes)");
-            }
-            bytes.position(bytes.position() + view.totalBytes());
+        if (!beginsWithEntryBefore(bytes, end)) {
+            return;
+        }
+        try (ReadScratch scratch = new ReadScratch()) {
+            do {
+                requireValid(view.headerProblem(view.position(), logId), view.position());
+                requireValid(view.problem(), view.position());
+                if (!isStored(end, scratch)) {
+                    throw new DivergentEntryException("entry at " + view.position()
+                            + ": differs from the local entry at that position (expected: the same on all nodes)");
+                }
+                bytes.position(bytes.position() + view.totalBytes());
+            } while (beginsWithEntryBefore(bytes, end));
+        }
+    }
+
+    private boolean beginsWithEntryBefore(ByteBuffer bytes, ChainLink end) {
+        if (bytes.remaining() < EntryLayout.HEADER_BYTES) {
+            return false;
+        }
+        view.wrap(bytes, bytes.position());
+        return view.position() < end.position() && bytes.remaining() >= view.totalBytes();
+    }
+
+    /** Compares checksums. An entry's checksum covers its records and all earlier entries. */
+    private boolean isStored(ChainLink end, ReadScratch scratch) {
+        ChainLink next = view.next();
+        if (next.position() >= end.position()) {
+            return next.position() == end.position() && view.checksum() == end.previousChecksum();
+        }
+        if (loadLocal(view.position(), scratch)) {
+            return scratch.entry().checksum() == view.checksum();
+        }
+        // The local entry is deleted or corrupt, so only the entries after it can be compared. An entry of another
+        // history still shows by its time, because it was written after this log's last entry.
+        return view.entryIndex() < end.entryIndex() && view.timeMs() <= end.timeMs();
+    }
+
+    private boolean loadLocal(long position, ReadScratch scratch) {
+        Segment segment = files.acquire(position);
+        if (segment == null) {
+            return false;
+        }
+        try {
+            return locator.load(segment, position, segment.end(), scratch);
+        } catch (IOException unreadable) {
+            return false;
+        } finally {
+            segment.release();
         }
     }
 
