@@ -63,6 +63,15 @@ final class FoundSegments implements AutoCloseable {
         return segments.isEmpty() ? 0 : last().end();
     }
 
+    /** Returns the total size of the gaps between the segments. */
+    long gapBytes() {
+        long bytes = 0;
+        for (int i = 1; i < segments.size(); i++) {
+            bytes += segments.get(i).begin() - segments.get(i - 1).end();
+        }
+        return bytes;
+    }
+
     /** Returns the segment that contains the position, or null. */
     @Nullable
     Segment at(long position) {

@@ -165,7 +165,9 @@ final class Recovery {
             rebuild(found, scan, checkpoint, index, next.position());
         }
         indexes.recovered();
-        long tornBytes = finish(found, scan, next.position(), replayScan.tailLost(), durablePosition);
+        // Replay starts at the checkpoint, so it does not notice files that end before the checkpoint.
+        boolean tailLost = replayScan.tailLost() || found.endPosition() < next.position();
+        long tornBytes = finish(found, scan, next.position(), tailLost, durablePosition);
         durable.record(logId, next.position());
         durable.fsync();
         files.resume(found.all());
@@ -179,6 +181,7 @@ final class Recovery {
                         tornBytes,
                         replay.corruptRecordCount(),
                         replay.corruptEntryCount(),
+                        found.gapBytes(),
                         invalidCheckpoints,
                         rebuilt,
                         beginsWithOlderEntries(found, scan),

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param tornBytes bytes truncated after the known durable position
  * @param corruptRecords records that failed their checksum and became holes
  * @param corruptEntries ranges in which entries cannot be read
+ * @param missingBytes bytes after the first segment's start that are in no file
  * @param invalidCheckpoints checkpoints that failed verification
  * @param indexRebuilt whether the index was rebuilt from the log
  * @param olderEntries whether the log begins with entries of an earlier format, whose messages cannot be found by key
@@ -21,9 +22,10 @@ public record RecoveryReport(
         long tornBytes,
         int corruptRecords,
         int corruptEntries,
+        long missingBytes,
         int invalidCheckpoints,
         boolean indexRebuilt,
         boolean olderEntries,
         @Nullable String readOnlyReason) {
-    static final RecoveryReport OF_NEW_LOG = new RecoveryReport(0, 0, 0, 0, 0, 0, false, false, null);
+    static final RecoveryReport OF_NEW_LOG = new RecoveryReport(0, 0, 0, 0, 0, 0, 0, false, false, null);
 }

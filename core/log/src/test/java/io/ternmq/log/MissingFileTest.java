@@ -32,6 +32,22 @@ class MissingFileTest {
     }
 
     @Test
+    void filesThatEndBeforeTheCheckpointAreReportedAtEveryStart() {
+        for (int i = 0; i < 10; i++) {
+            long unused = fixture.send(0, i);
+        }
+        long end = fixture.log.end().position();
+        assertThat(fixture.checkpoint()).isTrue();
+        fixture.close().disk.truncate("log/" + Segment.name(0), 100);
+
+        for (int start = 0; start < 2; start++) {
+            assertThat(fixture.open().log.recoveryReport().missingBytes()).isEqualTo(end - 100);
+            fixture.maintain();
+            fixture.close();
+        }
+    }
+
+    @Test
     void isToldOfTheFirstFileToo() {
         loseAFile(0);
         assertThat(fixture.reports).singleElement().asString().contains("damaged 0+", MISSING);
