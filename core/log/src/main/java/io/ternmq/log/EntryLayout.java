@@ -38,8 +38,8 @@ public final class EntryLayout {
     public static final int TOTAL_BYTES = 8;
     public static final int TABLE_OFFSET = 12;
     public static final int RECORD_COUNT = 16;
-    static final int LOG_ID = 20;
-    static final int POSITION = 28;
+    public static final int LOG_ID = 20;
+    public static final int POSITION = 28;
     static final int ENTRY_INDEX = 36;
     static final int TERM = 44;
     static final int TIME = 52;

@@ -17,7 +17,6 @@ import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +84,7 @@ public final class CatchUp {
         try {
             if (appliedIndexTracker.written().index() == stalledIndex) {
                 LOG.warn("This follower lags and receives no entries from the leader; copying the missing entries");
-                AppliedIndex unused = copy(ratis.division().getInfo().getLeaderId());
+                AppliedIndex unused = copy();
                 replica.reopen();
                 raftRestarter.restart();
             }
@@ -97,19 +96,20 @@ public final class CatchUp {
     }
 
     /**
-     * Copies the missing data on the replica thread and leaves the log closed.
+     * Copies the missing data on the replica thread and leaves the log closed. Tries the leader first, because another
+     * follower may lag as much as this one.
      *
-     * @param first the node to try first, or null for any
      * @return the new applied index
      */
-    public AppliedIndex copy(@Nullable RaftPeerId first) throws IOException {
+    public AppliedIndex copy() throws IOException {
+        RaftPeerId first = ratis.division().getInfo().getLeaderId();
         RaftGroup configured = ratis.division().getGroup(); // empty while this node joins
         RaftGroup group = configured.getPeers().isEmpty() ? membership.get().group() : configured;
         List<RaftPeer> nodes = new ArrayList<>(Peers.without(group, settings.own()));
         nodes.sort(Comparator.comparing(node -> !node.getId().equals(first)));
         replica.closeLog();
         try (var peers = new Peers(group, settings.identity())) {
-            return logFetcher.run(nodes, peers);
+            return logFetcher.run(LogSource.of(nodes, peers));
         }
     }
 }

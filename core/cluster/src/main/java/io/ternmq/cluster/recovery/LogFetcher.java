@@ -1,51 +1,54 @@
 package io.ternmq.cluster.recovery;
 
 import io.ternmq.cluster.peer.NodeStatus;
-import io.ternmq.cluster.peer.PeerRequest;
-import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.replica.ShardHost;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.LogOpenException;
-import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches missing log data from another node, one MiB at a time. Normally it fetches the entries after the end of the
- * local log. If the source's log starts after that point, it fetches the source's latest checkpoint and all its
- * segments instead (a snapshot install). The source keeps serving during the transfer. Runs on the replica thread, or
- * before that thread starts.
+ * Completes the local log from other replicas. Normally it appends the entries after the end of the local log. If that
+ * log is damaged, obsolete or of another history, it replaces the log with a copy (a snapshot install).
+ *
+ * <p>Every step may be interrupted. A copy is assembled in a staging directory and then renamed, so the shard's
+ * directory holds the old log, no log or the new log. The applied index is written last, so {@link RequiredLog} shows
+ * at the next start whether work is left. Runs on the replica thread, or before that thread starts.
  */
 public final class LogFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(LogFetcher.class);
-    private static final int ENTRY_BYTES_MAX = 25 * 1024 * 1024;
     private static final long PAUSE_MS = 300;
-    /** Delay before each request. Limits the transfer to 64 MiB/s, so that the source can still serve its clients. */
-    private static final long THROTTLE_MS = 16;
+    private static final int LOG_INTERVAL_ROUNDS = 100;
 
     private final ShardHost host;
     private final Path directory;
     private final AppliedIndexTracker appliedIndexTracker;
     private final BooleanSupplier stopped;
+
+    /** The local log, compared with a source's. */
+    private enum Local {
+        /** It now has everything that the source had. */
+        COMPLETE,
+        /** It has no entry that the source still has. */
+        OBSOLETE,
+        DAMAGED,
+        /** The logs do not fit together. The fault may be the source's. */
+        DIVERGENT
+    }
 
     /** @param directory the shard's log directory */
     public LogFetcher(
@@ -56,257 +59,147 @@ public final class LogFetcher {
         this.stopped = stopped;
     }
 
+    /** Like {@link #run(List, RequiredLog)}, and keeps everything that has been applied so far. */
+    public AppliedIndex run(List<LogSource> sources) throws IOException {
+        return run(
+                sources,
+                RequiredLog.upTo(
+                        appliedIndexTracker.flushed().index(),
+                        appliedIndexTracker.written().position()));
+    }
+
     /**
-     * Tries each node in turn until the local log reaches one node's flushed position.
+     * Tries each source in turn until the local log is as complete as one of theirs and meets the requirement. The log
+     * must be closed.
      *
      * @return the applied index reached
      * @throws IOException if this node is stopped or the disk fails
      */
-    public AppliedIndex run(List<RaftPeer> nodes, Peers peers) throws IOException {
-        String problem = "no other node is known";
-        boolean logged = false;
-        while (!stopped.getAsBoolean()) {
-            for (RaftPeer node : nodes) {
+    public AppliedIndex run(List<LogSource> sources, RequiredLog required) throws IOException {
+        Map<String, String> problems = new TreeMap<>();
+        for (int round = 0; !stopped.getAsBoolean(); round++) {
+            for (LogSource source : sources) {
                 try {
-                    AppliedIndex appliedIndex = fetchFrom(node, peers);
-                    if (appliedIndex != null) {
-                        return appliedIndex;
-                    }
-                    problem = node.getId() + " has no log yet";
-                } catch (SourceUnavailableException e) {
-                    problem = node.getId() + ": " + e.getMessage();
+                    // A divergent log is replaced only after every source has had the chance to continue it.
+                    return fetch(new LogTransfer(source, stopped), required, round > 0);
+                } catch (UnusableSourceException e) {
+                    problems.put(source.name(), String.valueOf(e.getMessage()));
                 }
             }
-            if (!logged) {
-                logged = true;
-                LOG.warn("Log catch-up failed, retrying: {}", problem);
+            if (round % LOG_INTERVAL_ROUNDS == 0) {
+                LOG.warn("No other replica can provide the log yet, retrying: {}", problems);
             }
-            pause(PAUSE_MS);
+            LogTransfer.sleep(PAUSE_MS);
         }
-        throw new IOException("stopped during log catch-up: " + problem);
+        throw new IOException("stopped during log catch-up: " + problems);
     }
 
-    private @Nullable AppliedIndex fetchFrom(RaftPeer node, Peers peers) throws IOException {
-        NodeStatus source;
-        try {
-            source = peers.status(node.getId());
-        } catch (IOException e) {
-            throw new SourceUnavailableException(String.valueOf(e.getMessage()));
+    private AppliedIndex fetch(LogTransfer transfer, RequiredLog required, boolean replacesDivergent)
+            throws IOException {
+        NodeStatus source = transfer.status();
+        AppliedIndex target = target(source, required);
+        Local local = Files.exists(directory.resolve("log")) ? append(transfer, source) : Local.OBSOLETE;
+        if (local == Local.DIVERGENT && !replacesDivergent) {
+            throw new UnusableSourceException("its log diverges from the local log");
         }
-        if (source.flushed().index() < 0 || source.logId() == 0) { // the log id is 0 while the source reopens its log
-            return null;
+        if (local != Local.COMPLETE) {
+            replace(transfer, source, local);
         }
-        boolean isCopy = !canAppend(source);
-        boolean isComplete = false;
-        try {
-            if (isCopy) {
-                copyFiles(node, source, peers);
-            }
-            appendMissing(node, source, peers, isCopy);
-            isComplete = true;
-        } catch (DivergentEntryException e) {
-            if (!isCopy) {
-                LOG.error("The local log diverges from the cluster's log: {}", e.getMessage());
-                setAside();
-            }
-            throw new SourceUnavailableException("its log diverges from the local log");
-        } finally {
-            if (isCopy && !isComplete) {
-                clear(); // the source's log has advanced, so the partial copy cannot be resumed
-            }
-        }
-        if (isCopy || source.flushed().index() > appliedIndexTracker.flushed().index()) {
-            appliedIndexTracker.persist(source.flushed());
-        }
-        LOG.info(
-                "Log catch-up from {} completed up to Raft index {}",
-                node.getId(),
-                source.flushed().index());
-        return source.flushed();
+        appliedIndexTracker.reset(target);
+        LOG.info("Log catch-up from {} completed up to Raft index {}", transfer.name(), target.index());
+        return target;
     }
 
-    private void appendMissing(RaftPeer node, NodeStatus source, Peers peers, boolean isCopy) throws IOException {
-        try (ShardLog own = host.open(source.logId())) {
-            if (isCopy && own.log().startPosition() < source.startPosition()) {
-                throw new SourceUnavailableException("its oldest segments were being deleted");
-            }
-            catchUp(own.log(), node, source, peers);
-            own.log().fsync();
+    /** Returns the applied index that holds once the local log has everything that the source has. */
+    private AppliedIndex target(NodeStatus source, RequiredLog required) throws UnusableSourceException {
+        if (!required.accepts(source.logId())) {
+            throw new UnusableSourceException("its log belongs to another cluster");
         }
+        AppliedIndex own = appliedIndexTracker.flushed();
+        AppliedIndex theirs = source.flushed();
+        long end = source.end().position();
+        boolean isLongEnough = end >= required.position();
+        if (isLongEnough && own.index() >= Math.max(theirs.index(), required.indexMin())) {
+            return own;
+        }
+        // From a lower index than the local one, the local Raft log replays the difference.
+        boolean isReplayed = theirs.index() < own.index();
+        if ((isLongEnough || isReplayed) && theirs.index() >= required.indexMin() && end >= theirs.position()) {
+            return theirs;
+        }
+        throw new UnusableSourceException("it has only reached position " + end + " and Raft index " + theirs.index()
+                + ", and this node needs position " + required.position() + " and index " + required.indexMin());
     }
 
-    /** Returns whether the local log only lacks entries at its end. If not, the directory is emptied. */
-    private boolean canAppend(NodeStatus source) throws IOException {
-        if (!Files.exists(directory.resolve("log"))) {
-            clear();
-            return false;
-        }
-        boolean isEmpty;
+    private Local append(LogTransfer transfer, NodeStatus source) throws IOException {
         try (ShardLog own = host.open(source.logId())) {
             CommitLog log = own.log();
-            boolean isIntact = log.logId() == source.logId() && log.readOnlyReason() == null;
-            if (isIntact && log.end().position() >= source.startPosition()) {
-                return true;
+            long end = log.end().position();
+            if (LogDamage.of(log) != null) {
+                return Local.DAMAGED;
             }
-            // If the local log is intact at this point, it is obsolete: the cluster has already deleted all of its
-            // entries.
-            isEmpty = log.end().position() == 0 || isIntact;
+            if (log.logId() != source.logId()) {
+                return end == 0 ? Local.OBSOLETE : Local.DIVERGENT;
+            }
+            if (end < source.startPosition()) {
+                return Local.OBSOLETE;
+            }
+            long sourceEnd = source.end().position();
+            if (end >= sourceEnd) {
+                // Without an applied index, nothing shows that the cluster has committed the additional entries.
+                boolean isCommitted =
+                        end == sourceEnd || appliedIndexTracker.flushed().index() >= 0;
+                return isCommitted && transfer.isContainedIn(log, source) ? Local.COMPLETE : Local.DIVERGENT;
+            }
+            transfer.appendTo(log, sourceEnd);
+            log.fsync();
+            return Local.COMPLETE;
         } catch (LogOpenException e) {
             LOG.error("This node's log cannot be opened: {}", e.getMessage());
-            isEmpty = false;
-        }
-        if (isEmpty) {
-            clear();
-        } else {
-            setAside();
-        }
-        return false;
-    }
-
-    private void clear() throws IOException {
-        if (!Files.exists(directory)) {
-            OwnerOnly.createDirectories(directory);
-            return;
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                if (!path.equals(directory)) {
-                    Files.delete(path);
-                }
-            }
+            return Local.DAMAGED;
+        } catch (DivergentEntryException e) {
+            LOG.warn("The log of {} does not continue the local log: {}", transfer.name(), e.getMessage());
+            return Local.DIVERGENT;
         }
     }
 
-    /** Moves an unusable log aside for inspection instead of deleting it. */
-    private void setAside() throws IOException {
-        Path aside = directory.resolveSibling(directory.getFileName() + ".replaced");
-        for (int i = 2; Files.exists(aside); i++) {
-            aside = directory.resolveSibling(directory.getFileName() + ".replaced-" + i);
-        }
-        Files.move(directory, aside);
-        OwnerOnly.createDirectories(directory);
-        LOG.warn("The local log is corrupt or belongs to another cluster; moved it to {}, which can be deleted", aside);
-    }
-
-    private void copyFiles(RaftPeer node, NodeStatus source, Peers peers) throws IOException {
+    private void replace(LogTransfer transfer, NodeStatus source, Local local) throws IOException {
         LOG.info(
                 "Copying the log from {}: {} MiB",
-                node.getId(),
+                transfer.name(),
                 (source.end().position() - source.startPosition()) >> 20);
-        copyCheckpoint(node, peers);
-        OwnerOnly.createDirectories(directory.resolve("log"));
-        long position = source.startPosition();
-        while (position < source.end().position()) {
-            ByteBuffer bytes = logBytes(node, position, peers);
-            long begin = bytes.getLong();
-            Path file = directory.resolve("log").resolve(fileName(begin));
-            position += append(file, position - begin, bytes);
+        if (local == Local.OBSOLETE) {
+            ShardFiles.deleteLog(directory); // first, because the disk may be too small for both logs
         }
-    }
-
-    private void copyCheckpoint(RaftPeer node, Peers peers) throws IOException {
-        long offset = 0;
-        long size;
-        String name = null;
-        do {
-            ByteBuffer response = request(node, PeerRequest.CHECKPOINT, offset, peers);
-            if (!response.hasRemaining()) {
-                return; // no checkpoint yet: the whole log is replayed
-            }
-            size = response.getLong();
-            byte[] nameBytes = new byte[response.getInt()];
-            response.get(nameBytes);
-            String thisName = new String(nameBytes, StandardCharsets.UTF_8);
-            if (!thisName.matches("checkpoint-\\d+")) {
-                throw new SourceUnavailableException("checkpoint: " + thisName + " (expected: checkpoint-POSITION)");
-            }
-            if (name != null && !name.equals(thisName)) {
-                clear();
-                throw new SourceUnavailableException("a newer checkpoint replaced " + name);
-            }
-            name = thisName;
-            offset += append(directory.resolve(name), offset, response);
-        } while (offset < size);
-    }
-
-    private static String fileName(long begin) {
-        return String.format(Locale.ROOT, "%020d.log", begin);
-    }
-
-    private static int append(Path file, long offset, ByteBuffer bytes) throws IOException {
-        int count = bytes.remaining();
-        try (FileChannel channel = OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
-            long at = offset;
-            while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
-            }
-        }
-        return count;
-    }
-
-    /** Appends the source's entries after the local log end. */
-    private void catchUp(CommitLog log, RaftPeer node, NodeStatus source, Peers peers) throws IOException {
-        ByteBuffer window = ByteBuffer.allocate(2 * PeerRequest.BYTES_MAX);
-        long position = log.end().position();
-        while (log.end().position() < source.flushed().position()) {
-            ByteBuffer bytes = logBytes(node, position, peers);
-            int unused = (int) bytes.getLong();
-            position += bytes.remaining();
-            if (window.remaining() < bytes.remaining()) {
-                window = larger(window);
-            }
-            window.put(bytes).flip();
-            while (!log.appendReplicated(window)) {
-                pause(PAUSE_MS); // the local disk is full
-            }
-            int unusedCount = log.workOnCheckpoint(log.lastTimeMs());
-            window.compact();
-        }
-    }
-
-    private static ByteBuffer larger(ByteBuffer window) throws IOException {
-        if (window.capacity() > ENTRY_BYTES_MAX) {
-            throw new IOException("an entry of more than " + ENTRY_BYTES_MAX + " bytes came from another node");
-        }
-        return ByteBuffer.allocate(window.capacity() * 2).put(window.flip());
-    }
-
-    private ByteBuffer logBytes(RaftPeer node, long position, Peers peers) throws IOException {
-        ByteBuffer bytes = request(node, PeerRequest.LOG, position, peers);
-        if (bytes.remaining() <= Long.BYTES) {
-            throw new SourceUnavailableException("its log does not have position " + position + " any more");
-        }
-        return bytes;
-    }
-
-    private ByteBuffer request(RaftPeer node, PeerRequest request, long position, Peers peers) throws IOException {
-        if (stopped.getAsBoolean()) {
-            throw new IOException("stopped while copying the log from " + node.getId());
-        }
-        pause(THROTTLE_MS);
+        Path staging = ShardFiles.staging(directory);
+        ShardFiles.delete(staging);
         try {
-            return peers.request(node.getId(), request, position);
-        } catch (IOException e) {
-            throw new SourceUnavailableException(String.valueOf(e.getMessage()));
+            transfer.copyTo(staging);
+            if (Files.exists(directory)) {
+                Path aside = ShardFiles.moveAside(directory, ShardFiles.REPLACED_SUFFIX);
+                LOG.warn(
+                        "The local log is corrupt or has another history; moved it to {}, which can be deleted", aside);
+            }
+            ShardFiles.move(staging, directory);
+        } finally {
+            ShardFiles.delete(staging);
+        }
+        String problem = verifyCopy(source);
+        if (problem != null) {
+            ShardFiles.deleteLog(directory);
+            throw new UnusableSourceException("the copy of its log is unusable: " + problem);
         }
     }
 
-    private static void pause(long ms) throws IOException {
-        try {
-            // Throttles reads, or waits for another node or for free disk space.
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    /** The source node cannot provide the data, so the next node is tried. */
-    private static final class SourceUnavailableException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        SourceUnavailableException(String message) {
-            super(message);
+    private @Nullable String verifyCopy(NodeStatus source) throws IOException {
+        try (ShardLog copy = host.open(source.logId())) {
+            CommitLog log = copy.log();
+            return log.logId() == source.logId()
+                            && log.end().position() >= source.end().position()
+                    ? LogDamage.of(log)
+                    : "the source's log was replaced during the copy";
+        } catch (LogOpenException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 }

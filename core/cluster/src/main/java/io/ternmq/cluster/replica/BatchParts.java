@@ -25,6 +25,11 @@ public final class BatchParts {
         return (header & (CONTINUES | MORE_FOLLOW)) != 0;
     }
 
+    /** Returns whether a Raft entry's data continues the batch of the entry before it. */
+    public static boolean isContinuation(byte[] part) {
+        return (ByteBuffer.wrap(part).getLong() & CONTINUES) != 0;
+    }
+
     /**
      * Splits a batch into parts.
      *

@@ -11,7 +11,10 @@ import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.recovery.LogFetcher;
+import io.ternmq.cluster.recovery.LogSource;
 import io.ternmq.cluster.recovery.ReplicaCopy;
+import io.ternmq.cluster.recovery.RequiredLog;
+import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndex;
@@ -23,6 +26,7 @@ import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;
@@ -86,10 +90,11 @@ public final class NodeStartup implements AutoCloseable {
     }
 
     /**
-     * Removes leftover files. They remain if this node's replica was reassigned, or if a join was interrupted before
-     * this node got a Raft id.
+     * Removes leftover files. They remain if this node's replica was reassigned, if a copy of the log was interrupted,
+     * or if a join was interrupted before this node got a Raft id.
      */
     public static void deleteLeftovers(ClusterSettings settings, @Nullable NodeMembership known) throws IOException {
+        ShardFiles.delete(ShardFiles.staging(settings.shardDirectory()));
         if (known == null) {
             new RaftStorageFiles(settings.directory()).setAside();
             Files.deleteIfExists(settings.directory().resolve("applied"));
@@ -276,7 +281,7 @@ public final class NodeStartup implements AutoCloseable {
      */
     private void beginJoin(RaftGroup running, ClusterLayout layout) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
-            AppliedIndex unused = logFetcher.run(Peers.without(running, settings.own()), peers);
+            AppliedIndex unused = logFetcher.run(LogSource.of(Peers.without(running, settings.own()), peers));
         }
         ratis.close();
         membership.beginJoin(running, layout);
@@ -285,27 +290,40 @@ public final class NodeStartup implements AutoCloseable {
         raft.serve();
     }
 
-    /** Opens the log; if it is corrupt, restores it from another replica. */
+    /**
+     * Opens the log. If it is damaged or does not match the Raft state, restores it from another replica. Raft starts
+     * only afterwards, so this node cannot vote or lead without the log.
+     */
     private void openOrRestore(NodeMembership known) throws IOException {
         List<RaftPeer> others = Peers.without(known.group(), settings.own());
+        AppliedIndex applied = local.appliedIndex().flushed();
+        RequiredLog required = RequiredLog.read(new RaftStorageFiles(settings.directory()), applied);
         String problem;
         try {
             open(known.group());
-            CommitLog log = replica.log();
-            problem = log == null ? null : log.readOnlyReason();
+            CommitLog log = Objects.requireNonNull(replica.log());
+            problem = required.mismatch(log, applied);
+            if (problem == null && !others.isEmpty()) {
+                problem = LogDamage.of(log);
+            }
         } catch (LogOpenException e) {
             if (others.isEmpty()) {
                 throw e;
             }
             problem = e.getMessage();
         }
-        if (problem == null || others.isEmpty()) {
+        if (problem == null) {
             return;
         }
-        LOG.error("The log is corrupt; copying it from another replica: {}", problem);
+        if (others.isEmpty()) {
+            throw new IOException(settings.shardDirectory() + " is incomplete: " + problem
+                    + ". No other node has a replica. Restore the directory, or accept the loss and move "
+                    + settings.directory() + " away");
+        }
+        LOG.error("The log is corrupt or incomplete; restoring it from another replica: {}", problem);
         replica.closeLog();
         try (var peers = new Peers(known.group(), settings.identity())) {
-            AppliedIndex unused = logFetcher.run(others, peers);
+            AppliedIndex unused = logFetcher.run(LogSource.of(others, peers), required);
         }
         open(known.group());
     }

@@ -151,7 +151,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
         var installed = new CompletableFuture<AppliedIndex>();
         replica.execute(() -> {
             try {
-                installed.complete(catchUp.copy(null));
+                installed.complete(catchUp.copy());
                 replica.reopen();
             } catch (IOException e) {
                 installed.completeExceptionally(e);

@@ -80,6 +80,15 @@ public final class AppliedIndexTracker {
         }
     }
 
+    /** Like {@link #persist}, but also goes back to a lower index. Raft must not be running in that case. */
+    public void reset(AppliedIndex appliedIndex) throws IOException {
+        boolean isLower = appliedIndex.index() < flushed.index();
+        persist(appliedIndex);
+        if (isLower) {
+            written = appliedIndex;
+        }
+    }
+
     /** Persists the given Raft index. The log must already be flushed up to that index. */
     public void persist(AppliedIndex appliedIndex) throws IOException {
         file.write(appliedIndex);

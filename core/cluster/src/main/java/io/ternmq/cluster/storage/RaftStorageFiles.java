@@ -32,14 +32,19 @@ public final class RaftStorageFiles {
 
     public List<LogEntryProto> entriesAfter(long index) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
-        for (LogSegmentPath segment : segments()) {
-            read(segment, entry -> {
-                if (entry.hasStateMachineLogEntry() && entry.getIndex() > index) {
-                    entries.add(entry);
-                }
-            });
-        }
+        forEach(entry -> {
+            if (entry.hasStateMachineLogEntry() && entry.getIndex() > index) {
+                entries.add(entry);
+            }
+        });
         return entries;
+    }
+
+    /** Reads all entries in the order of their indexes. */
+    public void forEach(Consumer<LogEntryProto> reader) throws IOException {
+        for (LogSegmentPath segment : segments()) {
+            read(segment, reader);
+        }
     }
 
     /**
@@ -55,6 +60,8 @@ public final class RaftStorageFiles {
         }
         for (LogSegmentPath segment : segments) {
             Files.delete(segment.getPath());
+            // One by one, so that a power cut leaves no gap and brings no segment back.
+            DiskDirectory.open(segment.getPath().resolveSibling("")).fsync();
         }
     }
 
@@ -96,12 +103,7 @@ public final class RaftStorageFiles {
             ShardFiles.delete(directory);
             return;
         }
-        Path aside = directory.resolveSibling(DIRECTORY + ".replaced");
-        for (int i = 2; Files.exists(aside); i++) {
-            aside = directory.resolveSibling(DIRECTORY + ".replaced-" + i);
-        }
-        Files.move(directory, aside);
-        DiskDirectory.open(directory.resolveSibling("")).fsync();
+        Path unused = ShardFiles.moveAside(directory, ShardFiles.REPLACED_SUFFIX);
     }
 
     private static long lastIndex(List<LogSegmentPath> segments) throws IOException {

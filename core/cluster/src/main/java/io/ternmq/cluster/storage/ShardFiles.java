@@ -1,21 +1,72 @@
 package io.ternmq.cluster.storage;
 
 import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.log.storage.DiskDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Operations on a shard's local files. */
 public final class ShardFiles {
+    public static final String REPLACED_SUFFIX = ".replaced";
+
     private ShardFiles() {}
+
+    /** Returns the directory in which a copy of the log is assembled. Its content is never used after a restart. */
+    public static Path staging(Path shardDirectory) {
+        return shardDirectory.resolveSibling(shardDirectory.getFileName() + ".tmp");
+    }
+
+    /** Renames a directory atomically, and returns after fsync. */
+    public static void move(Path directory, Path target) throws IOException {
+        Files.move(directory, target, StandardCopyOption.ATOMIC_MOVE);
+        DiskDirectory.open(target.toAbsolutePath().resolveSibling("")).fsync();
+    }
+
+    /** Appends the suffix to a directory's name, and a number if that name is taken. Returns the new path. */
+    public static Path moveAside(Path directory, String suffix) throws IOException {
+        Path aside = aside(directory, suffix, asideCount(directory, suffix) + 1);
+        move(directory, aside);
+        return aside;
+    }
+
+    /** Returns the result of the last {@link #moveAside}, or null. */
+    public static @Nullable Path lastAside(Path directory, String suffix) {
+        int count = asideCount(directory, suffix);
+        return count == 0 ? null : aside(directory, suffix, count);
+    }
+
+    private static int asideCount(Path directory, String suffix) {
+        int count = 0;
+        while (Files.exists(aside(directory, suffix, count + 1))) {
+            count++;
+        }
+        return count;
+    }
+
+    private static Path aside(Path directory, String suffix, int number) {
+        return directory.resolveSibling(directory.getFileName() + suffix + (number == 1 ? "" : "-" + number));
+    }
+
+    /** Deletes a log, if it exists. An interruption leaves either all of it or nothing. */
+    public static void deleteLog(Path shardDirectory) throws IOException {
+        Path staging = staging(shardDirectory);
+        delete(staging);
+        if (Files.exists(shardDirectory)) {
+            move(shardDirectory, staging);
+            delete(staging);
+        }
+    }
 
     /** Deletes a replica that has moved to other nodes. The membership file is kept. */
     public static void delete(ClusterSettings settings) throws IOException {
-        delete(settings.shardDirectory());
+        deleteLog(settings.shardDirectory());
         delete(settings.directory().resolve(RaftStorageFiles.DIRECTORY));
         Files.deleteIfExists(settings.directory().resolve("applied"));
     }
@@ -32,9 +83,13 @@ public final class ShardFiles {
         }
     }
 
-    /** Returns the current size of the log. */
+    /** Returns the current size of the log, including a copy in progress. */
     public static long bytes(ClusterSettings settings) {
-        File[] files = settings.shardDirectory().resolve("log").toFile().listFiles();
+        return segmentBytes(settings.shardDirectory()) + segmentBytes(staging(settings.shardDirectory()));
+    }
+
+    private static long segmentBytes(Path shardDirectory) {
+        File[] files = shardDirectory.resolve("log").toFile().listFiles();
         return files == null
                 ? 0
                 : List.of(files).stream().mapToLong(File::length).sum();

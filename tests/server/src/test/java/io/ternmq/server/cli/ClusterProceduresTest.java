@@ -129,7 +129,7 @@ class ClusterProceduresTest {
             cluster.send(1);
             for (int node = 2; node <= 3; node++) {
                 String join = "tern server --data n" + node + " --port 1" + (node - 1) + "911 --join " + address(1);
-                for (String file : List.of("shard-0/log", "cluster/joining")) {
+                for (String file : List.of("shard-0.tmp/log", "cluster/joining")) {
                     interruptOnceThereIs(cluster, node, join, cluster.data(node).resolve(file));
                 }
                 if (SOAK_ROUNDS == 0 && node == 3) {

@@ -1,0 +1,180 @@
+package io.ternmq.cluster.recovery;
+
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.PeerRequest;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogAssembler;
+import io.ternmq.log.storage.DiskDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/** Reads one source's log, one MiB at a time. The source keeps serving during the transfer. Single-threaded. */
+final class LogTransfer {
+    private static final int ENTRY_BYTES_MAX = 25 * 1024 * 1024;
+    private static final long DISK_FULL_PAUSE_MS = 300;
+    /** Delay before each request. Limits the transfer to 64 MiB/s, so that the source can still serve its clients. */
+    private static final long THROTTLE_MS = 16;
+    /** An entry ends with the checksums of its records, so two histories differ this close to any entry's end. */
+    private static final int COMPARED_BYTES = 4 * 1024;
+
+    private static final String CHECKPOINT = "checkpoint-";
+
+    private final LogSource source;
+    private final BooleanSupplier stopped;
+
+    LogTransfer(LogSource source, BooleanSupplier stopped) {
+        this.source = source;
+        this.stopped = stopped;
+    }
+
+    String name() {
+        return source.name();
+    }
+
+    NodeStatus status() throws UnusableSourceException {
+        NodeStatus status;
+        try {
+            status = source.status();
+        } catch (IOException e) {
+            throw new UnusableSourceException(String.valueOf(e.getMessage()));
+        }
+        if (status.flushed().index() < 0 || status.logId() == 0) { // the log id is 0 while the source reopens its log
+            throw new UnusableSourceException("it has no log yet");
+        }
+        return status;
+    }
+
+    /** Writes the source's latest checkpoint and all its entries into a new directory, and returns after fsync. */
+    void copyTo(Path directory) throws IOException {
+        try (var files = new LogAssembler(DiskDirectory.open(directory), Long.MAX_VALUE)) {
+            copyCheckpoint(files);
+            NodeStatus status = status(); // after the checkpoint, so that the copied entries reach the checkpoint
+            long end = status.end().position();
+            long position = status.startPosition();
+            while (position < end) {
+                ByteBuffer response = logBytes(position);
+                boolean beginsSegment = response.getLong() == position;
+                byte[] bytes = new byte[(int) Math.min(response.remaining(), end - position)];
+                response.get(bytes);
+                boolean unused = files.appendEntries(status.logId(), position, bytes, beginsSegment);
+                position += bytes.length;
+            }
+            files.finish(status.logId());
+        }
+    }
+
+    private void copyCheckpoint(LogAssembler files) throws IOException {
+        long offset = 0;
+        long size;
+        String name = null;
+        do {
+            ByteBuffer response = request(PeerRequest.CHECKPOINT, offset);
+            if (!response.hasRemaining() && name == null) {
+                return; // no checkpoint yet: the whole log is replayed
+            }
+            if (!response.hasRemaining()) {
+                throw new UnusableSourceException("it no longer has " + name);
+            }
+            size = response.getLong();
+            byte[] nameBytes = new byte[response.getInt()];
+            response.get(nameBytes);
+            String thisName = new String(nameBytes, StandardCharsets.UTF_8);
+            if (!thisName.matches(CHECKPOINT + "0*\\d{1,18}")) {
+                throw new UnusableSourceException("checkpoint: " + thisName + " (expected: checkpoint-POSITION)");
+            }
+            if (name == null) {
+                name = thisName;
+                files.beginCheckpoint(Long.parseLong(name.substring(CHECKPOINT.length())));
+            } else if (!name.equals(thisName)) {
+                throw new UnusableSourceException("a newer checkpoint replaced " + name);
+            }
+            byte[] bytes = new byte[response.remaining()];
+            response.get(bytes);
+            files.appendCheckpoint(bytes);
+            offset += bytes.length;
+        } while (offset < size);
+    }
+
+    /** Appends the source's entries until the log reaches the position. */
+    void appendTo(CommitLog log, long endPosition) throws IOException {
+        ByteBuffer window = ByteBuffer.allocate(2 * PeerRequest.BYTES_MAX);
+        long position = log.end().position();
+        while (log.end().position() < endPosition) {
+            ByteBuffer bytes = logBytes(position);
+            long unusedBegin = bytes.getLong();
+            position += bytes.remaining();
+            if (window.remaining() < bytes.remaining()) {
+                window = larger(window);
+            }
+            window.put(bytes).flip();
+            while (!log.appendReplicated(window)) {
+                pause(DISK_FULL_PAUSE_MS);
+            }
+            int unusedCount = log.workOnCheckpoint(log.lastTimeMs());
+            window.compact();
+        }
+    }
+
+    private static ByteBuffer larger(ByteBuffer window) throws IOException {
+        if (window.capacity() > ENTRY_BYTES_MAX) {
+            throw new UnusableSourceException("it sent an entry of more than " + ENTRY_BYTES_MAX + " bytes");
+        }
+        return ByteBuffer.allocate(window.capacity() * 2).put(window.flip());
+    }
+
+    /** Returns whether the log, which is at least as long as the source's, has the source's last bytes. */
+    boolean isContainedIn(CommitLog log, NodeStatus status) throws IOException {
+        long end = status.end().position();
+        long position = Math.max(end - COMPARED_BYTES, Math.max(status.startPosition(), log.startPosition()));
+        while (position < end) {
+            ByteBuffer theirs = logBytes(position);
+            long unusedBegin = theirs.getLong();
+            ByteBuffer ours = ByteBuffer.allocate((int) Math.min(theirs.remaining(), end - position));
+            if (log.copyBytes(position, ours) < 0 || ours.position() == 0) {
+                return false;
+            }
+            position += ours.position();
+            if (!theirs.limit(theirs.position() + ours.position()).equals(ours.flip())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private ByteBuffer logBytes(long position) throws IOException {
+        ByteBuffer bytes = request(PeerRequest.LOG, position);
+        if (bytes.remaining() <= Long.BYTES) {
+            throw new UnusableSourceException("its log does not have position " + position);
+        }
+        return bytes;
+    }
+
+    private ByteBuffer request(PeerRequest request, long position) throws IOException {
+        pause(THROTTLE_MS);
+        try {
+            return source.request(request, position);
+        } catch (IOException e) {
+            throw new UnusableSourceException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void pause(long ms) throws IOException {
+        if (stopped.getAsBoolean()) {
+            throw new IOException("stopped while copying the log from " + source.name());
+        }
+        sleep(ms);
+    }
+
+    static void sleep(long ms) throws IOException {
+        try {
+            // Throttles reads, or waits for another node or for free disk space.
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.ternmq.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.cluster.replica.LogDamage;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.cluster.storage.ShardFiles;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogOpenException;
+import io.ternmq.shard.ShardLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class LogFetcherTest {
+    /** More than any successful fetch of these tests needs. */
+    private static final int STOP_POLLS_MAX = 60;
+
+    @TempDir
+    private Path directory;
+
+    private final List<ShardLog> served = new ArrayList<>();
+    private int nodeCount;
+
+    enum Fault {
+        CORRUPT_ENTRY,
+        MISSING_LOG,
+        OLDER_COPY,
+        MISSING_SEGMENT,
+        /** What a copy that was not staged left behind: a checkpoint and a part of the entries before it. */
+        PARTIAL_COPY
+    }
+
+    @AfterEach
+    void closeSources() throws IOException {
+        for (ShardLog log : served) {
+            log.close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void afterAKillAtAnyStepTheLogIsEitherCompleteOrRestoredAgain(Fault fault) throws IOException {
+        StoredReplica leader = node().apply(40, "a").checkpoint();
+        StoredReplica own = damaged(fault);
+        assertThat(isFitToVote(own)).isFalse();
+        List<StoredReplica> killed = new ArrayList<>();
+        StoredReplica.Step kill = () -> killed.add(own.copyTo(node().data));
+        CommitLog log = open(leader);
+
+        own.beforeOpen = kill;
+        restore(own, leader.serve(log, kill));
+        own.beforeOpen = () -> {};
+        kill.run();
+        StoredReplica betweenRenames = own.copyTo(node().data);
+        ShardFiles.move(betweenRenames.shard(), ShardFiles.staging(betweenRenames.shard()));
+        killed.add(betweenRenames);
+
+        assertThat(killed).hasSizeGreaterThan(4);
+        for (StoredReplica restarted : killed) {
+            if (!isFitToVote(restarted)) {
+                restore(restarted, leader.serve(log, () -> {}));
+            }
+            assertThat(isFitToVote(restarted)).isTrue();
+            assertThat(restarted.end()).isEqualTo(log.end());
+        }
+    }
+
+    private StoredReplica damaged(Fault fault) throws IOException {
+        StoredReplica own = node().apply(40, "a");
+        switch (fault) {
+            case CORRUPT_ENTRY -> zero(own.segments().get(0), 0);
+            case MISSING_LOG -> ShardFiles.delete(own.shard());
+            case OLDER_COPY -> {
+                ShardFiles.delete(own.shard());
+                Files.move(node().apply(3, "a").shard(), own.shard());
+            }
+            case MISSING_SEGMENT -> Files.delete(own.checkpoint().segments().get(1));
+            case PARTIAL_COPY -> {
+                List<Path> segments = own.checkpoint().segments();
+                for (Path segment : segments.subList(1, segments.size())) {
+                    Files.delete(segment);
+                }
+                Files.delete(own.shard().resolve("durable"));
+            }
+        }
+        return own;
+    }
+
+    @Test
+    void aSourceThatIsBehindDoesNotCompleteALog() throws IOException {
+        StoredReplica own = damaged(Fault.MISSING_LOG);
+        LogSource behind = serve(node().apply(20, "a"));
+
+        restore(own, behind, serve(node().apply(40, "a")));
+
+        assertThat(own.tracker().flushed().index()).isEqualTo(39);
+        assertThat(isFitToVote(own)).isTrue();
+    }
+
+    @Test
+    void aCorruptLogStaysInPlaceWhileNoSourceCanReplaceIt() throws IOException {
+        StoredReplica own = damaged(Fault.CORRUPT_ENTRY);
+        List<Path> before = own.segments();
+        var polls = new AtomicInteger();
+        var fetcher = new LogFetcher(own, own.shard(), own.tracker(), () -> polls.incrementAndGet() > 1);
+        List<LogSource> behind = List.of(serve(node().apply(20, "a")));
+
+        assertThatThrownBy(() -> fetcher.run(behind)).hasMessageContaining("has only reached position");
+
+        assertThat(own.segments()).isEqualTo(before);
+    }
+
+    @Test
+    void aSourceThatIsBehindSufficesIfTheRaftLogHasTheRest() throws IOException {
+        StoredReplica own = damaged(Fault.MISSING_LOG);
+        StoredReplica behind = node().apply(20, "a");
+        var required = RequiredLog.upTo(10, own.tracker().flushed().position());
+
+        AppliedIndex reached = fetcher(own).run(List.of(serve(behind)), required);
+
+        assertThat(reached)
+                .isEqualTo(behind.tracker().flushed())
+                .isEqualTo(own.tracker().flushed());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MISSING_LOG", "OLDER_COPY"})
+    void aDamagedSourceIsPassedOver(Fault fault) throws IOException {
+        StoredReplica own = damaged(fault);
+        StoredReplica damaged = node().apply(40, "a");
+        LogSource first = serve(damaged);
+        zero(damaged.segments().get(1), 0);
+
+        restore(own, first, serve(node().apply(40, "a")));
+
+        assertThat(isFitToVote(own)).isTrue();
+        assertThat(own.data.resolve("shard-0.replaced")).doesNotExist();
+    }
+
+    @Test
+    void aCheckpointThatIsWrittenDuringTheCopyLeavesNoHole() throws IOException {
+        StoredReplica own = node();
+        StoredReplica leader = node().apply(5, "a");
+        CommitLog log = open(leader);
+        var isWritten = new AtomicBoolean();
+
+        restore(own, leader.serve(log, () -> {
+            if (!isWritten.getAndSet(true)) {
+                leader.apply(log, 40, "a");
+                assertThat(log.checkpointNow(0)).isTrue();
+            }
+        }));
+
+        assertThat(isFitToVote(own)).isTrue();
+        assertThat(own.end()).isEqualTo(log.end());
+    }
+
+    @Test
+    void aJoiningNodeDoesNotKeepEntriesThatTheClusterLacks() throws IOException {
+        StoredReplica leader = node().apply(10, "a");
+        CommitLog log = open(leader);
+        for (StoredReplica own : List.of(
+                node().apply(5, "b"),
+                node().apply(10, "b"),
+                node().apply(10, "a").apply(1, "b"))) {
+            ShardFiles.delete(own.data.resolve("cluster"));
+
+            restore(own, leader.serve(log, () -> {}));
+
+            assertThat(own.end()).isEqualTo(log.end());
+            assertThat(own.data.resolve("shard-0.replaced")).exists();
+        }
+    }
+
+    private StoredReplica node() {
+        return new StoredReplica(directory.resolve("n" + nodeCount++));
+    }
+
+    private CommitLog open(StoredReplica node) throws IOException {
+        ShardLog log = node.open(0);
+        served.add(log);
+        return log.log();
+    }
+
+    private LogSource serve(StoredReplica node) throws IOException {
+        return node.serve(open(node), () -> {});
+    }
+
+    private static LogFetcher fetcher(StoredReplica own) throws IOException {
+        var polls = new AtomicInteger();
+        return new LogFetcher(own, own.shard(), own.tracker(), () -> polls.incrementAndGet() > STOP_POLLS_MAX);
+    }
+
+    private static void restore(StoredReplica own, LogSource... sources) throws IOException {
+        AppliedIndex unused = fetcher(own).run(List.of(sources), required(own));
+    }
+
+    private static RequiredLog required(StoredReplica own) throws IOException {
+        return RequiredLog.read(
+                new RaftStorageFiles(own.data.resolve("cluster")), own.tracker().flushed());
+    }
+
+    private static boolean isFitToVote(StoredReplica own) throws IOException {
+        try (ShardLog log = own.open(0)) {
+            return LogDamage.of(log.log()) == null
+                    && required(own).mismatch(log.log(), own.tracker().flushed()) == null;
+        } catch (LogOpenException e) {
+            return false;
+        }
+    }
+
+    private static void zero(Path segment, long offset) throws IOException {
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            assertThat(file.write(ByteBuffer.allocate(512), offset)).isEqualTo(512);
+        }
+    }
+}
