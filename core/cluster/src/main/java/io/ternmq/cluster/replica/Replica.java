@@ -7,6 +7,7 @@ import io.ternmq.cluster.replica.EventQueue.Ready;
 import io.ternmq.cluster.replica.EventQueue.Task;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Catalog;
@@ -55,7 +56,8 @@ public final class Replica implements EntryCommitter {
 
     private volatile @Nullable PendingBatch pending;
     /**
-     * The last batch that this node committed as the leader. After a disk failure, the local log may lack this batch.
+     * The last batch with entries that this node committed as the leader. After a disk failure, the local log may lack
+     * this batch.
      */
     private volatile @Nullable Applied lastOwn;
 
@@ -71,6 +73,9 @@ public final class Replica implements EntryCommitter {
     private final StateCheck stateCheck = new StateCheck();
     private volatile boolean hasDiverged;
     private long newLogId;
+    /** Only a replica without peers runs on a damaged log. */
+    private boolean wasDamagedAtStart;
+
     private boolean isHosted;
     private boolean isIndexPersisted = true;
     /** The disk is too full to open the log. */
@@ -109,6 +114,7 @@ public final class Replica implements EntryCommitter {
         consensus = newConsensus;
         newLogId = id;
         openLog();
+        wasDamagedAtStart = LogDamage.of(requiredLog().log()) != null;
     }
 
     private void openLog() throws IOException {
@@ -175,7 +181,9 @@ public final class Replica implements EntryCommitter {
         }
         lease.begin(beginNanos);
         batchTimes.committed(index, clock.time());
-        lastOwn = new Applied(term, index, frame);
+        if (entries.hasRemaining()) {
+            lastOwn = new Applied(term, index, frame);
+        }
         appliedIndexTracker.committed(term, index, entries.remaining());
     }
 
@@ -324,19 +332,32 @@ public final class Replica implements EntryCommitter {
 
     private void follow(Applied batch) throws IOException {
         ByteBuffer entries = compactBatch.expand(batch.frame());
-        long decidedTerm = entries.getLong();
         CommitLog log = requiredLog().log();
         long endBefore = log.end().position();
         unwritten = null;
-        if (decidedTerm == batch.term() && !log.appendReplicated(entries)) {
+        if (!append(batch, entries)) {
             unwritten = batch; // the log has accepted the batch and is waiting for free disk space
             pause();
             return;
         }
         appliedIndexTracker.followed(batch.term(), batch.index(), log.end().position());
         requiredLog().publish();
-        if (decidedTerm == batch.term() && log.end().position() > endBefore) {
+        if (log.end().position() > endBefore) {
             compare(entries);
+        }
+    }
+
+    /** Consumes the expanded batch up to its trailer. Returns false if the log is waiting for free disk space. */
+    private boolean append(Applied batch, ByteBuffer expanded) {
+        boolean isLate = expanded.getLong() != batch.term();
+        try {
+            return requiredLog().log().appendReplicated(isLate ? ByteBuffer.allocate(0) : expanded);
+        } catch (DivergentEntryException e) {
+            throw new IllegalStateException(
+                    "the local log does not match Raft entry " + batch.index() + ". Restart this node. If the error"
+                            + " repeats, the nodes have different histories: keep the node that has the right messages,"
+                            + " and start the others with empty data directories",
+                    e);
         }
     }
 
@@ -459,10 +480,23 @@ public final class Replica implements EntryCommitter {
             waitsForSpace = true;
             return;
         }
+        long appliedPosition = appliedIndexTracker.written().position();
+        CommitLog log = requiredLog().log();
         Applied last = lastOwn;
-        lastOwn = null;
-        if (last != null) {
-            follow(last);
+        if (last != null && append(last, compactBatch.expand(last.frame()))) {
+            lastOwn = null;
+            requiredLog().publish();
+        } else if (last != null && unwritten == null) {
+            unwritten = last;
+        }
+        String damage = wasDamagedAtStart ? null : LogDamage.of(log);
+        if (damage != null || log.end().position() < appliedPosition) {
+            String problem = damage != null
+                    ? damage
+                    : "it ends at position " + log.end().position() + ", but Raft has applied up to " + appliedPosition;
+            closeLog();
+            throw new IOException("the reopened log is incomplete: " + problem
+                    + ". Restart this node, so that it restores the log from another replica");
         }
     }
 

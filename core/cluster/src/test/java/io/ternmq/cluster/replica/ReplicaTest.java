@@ -1,9 +1,14 @@
 package io.ternmq.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.log.TurnedClock;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.OfflineSettings;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +29,24 @@ class ReplicaTest {
         node.replica().doWork(0);
 
         assertThat(node.hasLeft()).isTrue();
+    }
+
+    @Test
+    void aLogThatHasLostAppliedEntriesIsNotReopened() throws Exception {
+        var node = new SimulatedNode(0, 1, new SimulatedOrder(new Random(1)), new TurnedClock(1_700_000_000_000L));
+        var source = new SimulatedNode(1, 1, new SimulatedOrder(new Random(1)), new TurnedClock(1_700_000_000_000L));
+        CommitLog log = Objects.requireNonNull(source.replica().log());
+        OfflineSettings.put(log, new SettingKey(SettingKey.BACKUP, "key"), "value");
+        ByteBuffer batch = ByteBuffer.allocate(
+                        Replica.FRAME_HEADER_BYTES + (int) log.end().position())
+                .putLong(TERM);
+        assertThat(log.copyBytes(0, batch)).isZero();
+        node.replica().applied(TERM, 0, batch.array());
+        node.work();
+        node.replica().closeLog();
+        node.disk().paths().forEach(node.disk()::lose);
+
+        assertThatThrownBy(node.replica()::reopen).hasMessageContaining("it ends at position 0");
+        assertThat(node.replica().log()).isNull();
     }
 }

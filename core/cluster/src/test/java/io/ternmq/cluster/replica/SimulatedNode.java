@@ -118,6 +118,10 @@ final class SimulatedNode implements ShardHost {
         }
     }
 
+    FaultyDisk disk() {
+        return disk;
+    }
+
     boolean isUp() {
         return isUp;
     }
