@@ -195,6 +195,11 @@ public final class ClusteredServer implements AutoCloseable {
         return NodeRescue.run(serverConfig, data, detach, SystemEpochClock.INSTANCE);
     }
 
+    /** Detaches every shard of a stopped node from its cluster, as {@link #rescue} does with one. Safe to repeat. */
+    public static List<NodeRescue> rescueAll(ServerConfig serverConfig, Path data) throws IOException {
+        return NodeRescue.detachAll(serverConfig, data, SystemEpochClock.INSTANCE);
+    }
+
     /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
     public static List<Path> shardDirectories(Path data) {
         return DataDirectory.shards(data);

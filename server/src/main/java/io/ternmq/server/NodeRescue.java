@@ -3,11 +3,15 @@ package io.ternmq.server;
 import io.ternmq.cluster.control.ClusterRescue;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param positionBytes the end position of the commit log, which is highest on the most up-to-date node; negative if
  *     the node has no replica of the shard
- * @param completed the number of pending Raft log entries that the recovery applied to the commit log
+ * @param completed the number of pending Raft log entries that the recovery applies to the commit log
  * @param backupDirectory where the old cluster's files were moved; null if the node still belongs to that cluster
  * @param replicas the value of {@code cluster.replicas} in the old cluster
  */
@@ -30,12 +34,13 @@ public record NodeRescue(
     }
 
     static NodeRescue run(ServerConfig serverConfig, Path data, boolean detach, EpochClock clock) throws IOException {
-        DataFormat.check(data);
+        DataFormat.checkForRescue(data);
         Path cluster = DataDirectory.cluster(data);
         if (!ClusterRescue.hasShard(cluster)) {
             return new NodeRescue(NO_REPLICA, 0, null, ClusterRescue.replicas(cluster));
         }
-        if (!Files.isDirectory(cluster) || !Files.isDirectory(DataDirectory.shard(data))) {
+        Path left = ClusterRescue.left(cluster);
+        if ((left == null && !Files.isDirectory(cluster)) || !Files.isDirectory(DataDirectory.shard(data))) {
             throw new IOException(data + ": not a cluster node (expected: the data directory of a cluster node)");
         }
         try (ShardLog log = ShardLog.open(
@@ -43,10 +48,34 @@ public record NodeRescue(
                 DiskDirectory.open(DataDirectory.shard(data)),
                 clock,
                 ShardListener.NO_OP)) {
-            int completed = ClusterRescue.complete(cluster, log.log());
+            if (left != null) {
+                return new NodeRescue(log.log().end().position(), 0, left, ClusterRescue.replicas(left));
+            }
+            ClusterRescue.Pending pending = ClusterRescue.inspect(cluster, log.log());
             int replicas = ClusterRescue.replicas(cluster);
+            if (!detach) {
+                return new NodeRescue(pending.endPosition(), pending.batches(), null, replicas);
+            }
+            ClusterRescue.complete(cluster, log.log());
             return new NodeRescue(
-                    log.log().end().position(), completed, detach ? ClusterRescue.leave(cluster) : null, replicas);
+                    log.log().end().position(), pending.batches(), ClusterRescue.leave(cluster), replicas);
         }
+    }
+
+    /**
+     * Detaches all shards of a node from their cluster. Until all are detached, a marker file keeps the node from
+     * starting with its shards in two clusters. Safe to repeat.
+     */
+    static List<NodeRescue> detachAll(ServerConfig serverConfig, Path data, EpochClock clock) throws IOException {
+        LogDirectory root = DiskDirectory.open(data);
+        root.open(DataFormat.RESCUING, OpenMode.CREATE).close();
+        root.fsync();
+        List<NodeRescue> shards = new ArrayList<>();
+        for (Path shard : DataDirectory.shards(data)) {
+            shards.add(run(serverConfig, shard, true, clock));
+        }
+        root.delete(DataFormat.RESCUING);
+        root.fsync();
+        return shards;
     }
 }

@@ -16,6 +16,9 @@ public final class DataFormat {
     /** The file that exists while a restore writes the directory. */
     public static final String RESTORING = "restore.incomplete";
 
+    /** The file that exists while a forced recovery detaches the shards from their cluster. */
+    public static final String RESCUING = "rescue.incomplete";
+
     /** The highest format that this version opens. A directory without the file has format 1. */
     public static final int CURRENT = 1;
 
@@ -26,9 +29,17 @@ public final class DataFormat {
     /**
      * Checks that this version can open the directory, which need not exist. Writes nothing.
      *
-     * @throws LogOpenException if the format is newer or unreadable, or a restore has not finished
+     * @throws LogOpenException if the format is newer or unreadable, or a restore or rescue has not finished
      */
     public static void check(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(RESCUING))) {
+            throw new LogOpenException(directory + ": its rescue has not finished. Repeat 'tern cluster rescue --yes'");
+        }
+        checkForRescue(directory);
+    }
+
+    /** Like {@link #check}, but accepts an unfinished rescue. */
+    public static void checkForRescue(Path directory) throws IOException {
         if (Files.exists(directory.resolve(RESTORING))) {
             throw new LogOpenException(directory + ": its restore has not finished (expected: 'tern restore' run to its"
                     + " end; repeat the command)");

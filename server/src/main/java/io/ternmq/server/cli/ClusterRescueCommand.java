@@ -52,9 +52,7 @@ final class ClusterRescueCommand extends LeafCommand {
         }
         if (leaves) {
             requireAll(directories, found);
-            for (int i = 0; i < directories.size(); i++) {
-                found.set(i, ClusteredServer.rescue(new SettingsReader().settings(), directories.get(i), true));
-            }
+            found = ClusteredServer.rescueAll(new SettingsReader().settings(), data);
         }
         context.out().println(common.json() ? json(found) : text(found));
         return ExitStatus.OK;
@@ -81,11 +79,11 @@ final class ClusterRescueCommand extends LeafCommand {
             }
             lines.add("The log " + (shards.size() == 1 ? "" : "of shard " + number + " ") + "goes up to position "
                     + found.positionBytes()
-                    + (found.completed() == 0 ? "" : "; " + found.completed() + " pending batches were applied"));
+                    + (found.completed() == 0 ? "" : ", with " + found.completed() + " pending batches"));
         }
-        Path backupDirectory = shards.get(0).backupDirectory();
+        boolean hasLeft = shards.stream().allMatch(shard -> shard.backupDirectory() != null);
         lines.add(
-                backupDirectory == null
+                !hasLeft
                         ? "This node has not left its cluster yet: run again with --yes on the node with the "
                                 + "highest position"
                         : "Later writes that only other nodes stored are lost. Bootstrap the new cluster with:\n  "
@@ -96,7 +94,7 @@ final class ClusterRescueCommand extends LeafCommand {
                                         : " --set cluster.replicas="
                                                 + shards.get(0).replicas())
                                 + "     with only this node's address\nand let empty nodes join. The old cluster's files are in "
-                                + backupDirectory);
+                                + shards.get(0).backupDirectory());
         return String.join("\n", lines);
     }
 

@@ -3,11 +3,15 @@ package io.ternmq.cluster.control;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.RescuedNodes;
+import io.ternmq.cluster.recovery.RequiredLog;
 import io.ternmq.cluster.replica.BatchParts;
+import io.ternmq.cluster.replica.BatchRange;
 import io.ternmq.cluster.replica.CompactBatch;
 import io.ternmq.cluster.replica.EventQueue.Applied;
+import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexFile;
 import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.storage.DiskDirectory;
@@ -15,7 +19,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forced (unclean) recovery after the permanent loss of a quorum: prepares a stopped node's directory so that it can
@@ -43,34 +50,75 @@ public final class ClusterRescue {
     }
 
     /**
-     * Appends the batches that exist only in the Raft log to the shard's log. Some may never have been acknowledged.
+     * The effect of {@link #complete}.
+     *
+     * @param batches the number of batches that exist only in the Raft log
+     * @param endPosition the end of the shard's log with those batches
+     */
+    public record Pending(int batches, long endPosition) {}
+
+    /**
+     * Changes nothing, because the pending batches may be uncommitted and the node may yet return to its cluster.
      *
      * @param directory the cluster directory, next to the shard's log
-     * @return the number of batches appended
-     * @throws IOException if the directory does not belong to a cluster node, or the disk is full
+     * @throws IOException if the directory does not belong to a cluster node, or the log lacks applied entries
      */
-    public static int complete(Path directory, CommitLog log) throws IOException {
+    public static Pending inspect(Path directory, CommitLog log) throws IOException {
         if (NodeMembership.read(directory) == null) {
             throw new IOException(directory + ": not a cluster node (expected: a directory written by a cluster node)");
         }
-        long knownIndex =
-                new AppliedIndexFile(DiskDirectory.open(directory)).read().index();
+        long position = log.end().position();
+        long required = RequiredLog.read(new RaftStorageFiles(directory), applied(directory))
+                .position();
+        if (position < required) {
+            throw new IOException("the log next to " + directory + " is incomplete: it ends at position " + position
+                    + ", but Raft has applied up to " + required + ". Use another node's log. To accept the loss,"
+                    + " append " + RescuedNodes.LOST_SUFFIX + " to the name of that directory");
+        }
         int count = 0;
-        var parts = new BatchParts();
-        for (LogEntryProto entry : new RaftStorageFiles(directory).entriesAfter(knownIndex)) {
-            byte[] part = entry.getStateMachineLogEntry().getLogData().toByteArray();
-            Applied batch = parts.join(entry.getTerm(), entry.getIndex(), part);
-            long endBefore = log.end().position();
-            if (batch != null) {
-                ByteBuffer entries = new CompactBatch().expand(batch.frame());
-                if (entries.getLong() == batch.term()) {
-                    append(entries, log);
-                }
+        for (Applied batch : unapplied(directory)) {
+            BatchRange range = BatchRange.of(batch.frame());
+            if (range.beginPosition() <= position && position < range.endPosition()) {
+                position = range.endPosition();
+                count++;
             }
-            count += log.end().position() > endBefore ? 1 : 0;
+        }
+        return new Pending(count, position);
+    }
+
+    /**
+     * Appends the batches that exist only in the Raft log to the shard's log. Some may never have been acknowledged.
+     * Safe to repeat.
+     *
+     * @param directory the cluster directory, next to the shard's log
+     * @throws IOException if the disk is full
+     */
+    public static void complete(Path directory, CommitLog log) throws IOException {
+        var compactBatch = new CompactBatch();
+        for (Applied batch : unapplied(directory)) {
+            ByteBuffer entries = compactBatch.expand(batch.frame());
+            long unusedTerm = entries.getLong();
+            append(entries, log);
         }
         log.fsync();
-        return count;
+    }
+
+    private static AppliedIndex applied(Path directory) throws IOException {
+        return new AppliedIndexFile(DiskDirectory.open(directory)).read();
+    }
+
+    private static List<Applied> unapplied(Path directory) throws IOException {
+        List<Applied> batches = new ArrayList<>();
+        var parts = new BatchParts();
+        for (LogEntryProto entry :
+                new RaftStorageFiles(directory).entriesAfter(applied(directory).index())) {
+            byte[] part = entry.getStateMachineLogEntry().getLogData().toByteArray();
+            Applied batch = parts.join(entry.getTerm(), entry.getIndex(), part);
+            if (batch != null && BatchRange.hasEntries(batch.term(), batch.frame())) {
+                batches.add(batch);
+            }
+        }
+        return batches;
     }
 
     private static void append(ByteBuffer entries, CommitLog log) throws IOException {
@@ -90,10 +138,11 @@ public final class ClusterRescue {
      * @return the directory's new path
      */
     public static Path leave(Path directory) throws IOException {
-        Path aside = directory.resolveSibling(directory.getFileName() + RescuedNodes.LOST_SUFFIX);
-        for (int i = 2; Files.exists(aside); i++) {
-            aside = directory.resolveSibling(directory.getFileName() + RescuedNodes.LOST_SUFFIX + "-" + i);
-        }
-        return Files.move(directory, aside);
+        return ShardFiles.moveAside(directory, RescuedNodes.LOST_SUFFIX);
+    }
+
+    /** Returns where the last {@link #leave} has moved the directory; null if the directory exists or never did. */
+    public static @Nullable Path left(Path directory) {
+        return Files.exists(directory) ? null : ShardFiles.lastAside(directory, RescuedNodes.LOST_SUFFIX);
     }
 }

@@ -1,0 +1,114 @@
+package io.ternmq.server.cli;
+
+import static io.ternmq.server.cli.DocumentedCluster.address;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.log.DataFormat;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that start on files which an interruption or an operator has left incomplete. */
+class ClusterRecoveryTest {
+    private static final String ALONE = "tern server --data n1 --port 10911 --cluster " + address(1);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aNodeWhoseLogIsMissingOrOutdatedRestoresItBeforeItLeads() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.follow("## Start a cluster");
+            cluster.check();
+            Path log = cluster.data(3).resolve("shard-0");
+            Path older = directory.resolve("older");
+            cluster.stop(3);
+            Files.move(log, older);
+
+            cluster.restart(3).awaitReady();
+            cluster.transferTo(3);
+            cluster.check();
+
+            awaitAppliedIndex(cluster, 3);
+            cluster.stop(3);
+            DocumentedCluster.erase(log);
+            Files.move(older, log);
+
+            cluster.restart(3).awaitReady();
+            cluster.transferTo(3);
+            cluster.check();
+        }
+    }
+
+    @Test
+    void theOnlyNodeDoesNotStartWithoutItsLog() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.start(ALONE).awaitReady();
+            cluster.send(1);
+            awaitAppliedIndex(cluster, 1);
+            cluster.stop(1);
+            DocumentedCluster.erase(cluster.data(1).resolve("shard-0"));
+
+            assertThat(cluster.restart(1).awaitFailure()).contains("is incomplete", "No other node has a replica");
+            assertThat(cluster.run("tern cluster rescue --data n1 --yes")).isOne();
+            assertThat(cluster.output()).contains("is incomplete");
+        }
+    }
+
+    @Test
+    void anInterruptedRescueKeepsTheNodeFromStartingUntilItIsRepeated() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 2)) {
+            cluster.start(ALONE).awaitReady();
+            cluster.send(1);
+            cluster.stop(1);
+            Path data = cluster.data(1);
+            Files.createFile(data.resolve(DataFormat.RESCUING));
+            Files.move(data.resolve("cluster"), data.resolve("cluster.lost"));
+
+            assertThat(cluster.restart(1).awaitFailure()).contains("its rescue has not finished");
+
+            cluster.succeed("tern cluster rescue --data n1 --yes");
+            cluster.restart(1).awaitReady();
+            cluster.check();
+        }
+    }
+
+    @Test
+    void aRescueAppliesPendingBatchesOnlyWhenItIsConfirmed() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.start(ALONE).awaitReady();
+            cluster.send(1);
+            cluster.stop(1);
+            Path log = cluster.data(1).resolve("shard-0");
+            Path older = directory.resolve("older");
+            DocumentedCluster.copy(log, older);
+            cluster.restart(1).awaitReady();
+            cluster.send(1);
+            cluster.stop(1);
+            DocumentedCluster.erase(log);
+            Files.move(older, log);
+            Files.deleteIfExists(cluster.data(1).resolve("cluster/applied"));
+
+            for (String option : List.of("", "", " --yes")) {
+                cluster.succeed("tern cluster rescue --data n1" + option);
+                assertThat(cluster.output()).contains("pending batches");
+            }
+            cluster.restart(1).awaitReady();
+            cluster.check();
+        }
+    }
+
+    /** Waits until the stored applied index covers the messages sent so far. */
+    private static void awaitAppliedIndex(DocumentedCluster cluster, int node) throws Exception {
+        Path file = cluster.data(node).resolve("cluster/applied");
+        DocumentedCluster.patiently().until(() -> Files.exists(file));
+        for (int write = 0; write < 2; write++) { // the first write may have been prepared earlier
+            byte[] before = Files.readAllBytes(file);
+            cluster.send(node);
+            DocumentedCluster.patiently().until(() -> !Arrays.equals(Files.readAllBytes(file), before));
+        }
+    }
+}
