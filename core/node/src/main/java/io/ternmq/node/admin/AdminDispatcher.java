@@ -137,9 +137,10 @@ final class AdminDispatcher implements AutoCloseable {
                 throw unreachable(shard, "still electing one");
             };
         }
-        return ChangeOrder.covers(call)
-                ? () -> forwardChange(shard, caller, call)
-                : forward(shard, caller, call, ChangeOrder.NO_TOKEN);
+        if (ChangeOrder.covers(call)) {
+            return () -> forwardChange(shard, caller, call);
+        }
+        return forward(shard, caller, call, ChangeOrder.NO_TOKEN);
     }
 
     private @Nullable Object forwardChange(ShardHandle shard, AdminCaller caller, AdminCall call) {

@@ -28,7 +28,12 @@ record MetadataCoordinator(ShardRouter router, AdminDispatcher dispatcher) imple
     @Override
     public void definitions(String name, List<ShardHandle> shards) {
         try {
-            read(List.of(name)).ifPresent(snapshot -> apply(snapshot, shards).forEach(Supplier::get));
+            Optional<MetadataSnapshot> snapshot = read(List.of(name));
+            if (snapshot.isPresent()) {
+                for (Supplier<Optional<Boolean>> started : apply(snapshot.get(), shards)) {
+                    var unused = started.get();
+                }
+            }
         } catch (AdminException failure) {
             LOG.debug("Cannot push '{}'; the shards will replicate it: {}", name, failure.detail());
         }

@@ -145,14 +145,14 @@ class RecordCodecTest {
     }
 
     private static final class Released {
-        sealed interface Shape {}
+        sealed interface Part {}
 
-        enum Color {
+        enum Tint {
             RED,
             GREEN
         }
 
-        record Circle(int radius, Color color) implements Shape {}
+        record Ring(int radius, Tint color) implements Part {}
     }
 
     private static final class Renamed {
@@ -164,7 +164,7 @@ class RecordCodecTest {
             RED
         }
 
-        @WireName("Circle")
+        @WireName("Ring")
         record Disc(
                 @WireName("radius") int size,
                 @WireName("color") Hue hue) implements Figure {}
@@ -173,7 +173,7 @@ class RecordCodecTest {
     @Test
     void aRenameWithDeclaredNamesLeavesTheBytesUnchanged() {
         var renamed = new Renamed.Disc(7, Renamed.Hue.LIME);
-        byte[] released = RecordCodec.encode(new Released.Circle(7, Released.Color.GREEN));
+        byte[] released = RecordCodec.encode(new Released.Ring(7, Released.Tint.GREEN));
 
         assertThat(RecordCodec.encode(renamed)).isEqualTo(released);
         assertThat(RecordCodec.decode(released, Renamed.Figure.class)).isEqualTo(renamed);
