@@ -496,12 +496,12 @@ final class PartitionAssignor {
         List<GroupTopic.Diverged> diverged =
                 groupTopic.diverged(validator.divergences(connection, groupTopic.confirmations(parts)));
         for (GroupTopic.Diverged each : diverged) {
+            rows.rewind(connection, groupTopic.group().id(), each.part().id(), each.epoch(), each.offset());
             LOG.warn(
                     "The database has lost messages of {} that group '{}' had read, as in a failover; resuming at or before offset {}",
                     each.part().partition(),
                     groupTopic.group().name(),
                     each.offset());
-            rows.rewind(connection, groupTopic.group().id(), each.part().id(), each.epoch(), each.offset());
             groupTopic.lost(each.part().id());
         }
         if (!diverged.isEmpty() && !closed) {
