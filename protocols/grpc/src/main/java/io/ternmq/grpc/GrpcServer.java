@@ -1,6 +1,5 @@
 package io.ternmq.grpc;
 
-import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.HandlerRegistry;
@@ -9,11 +8,15 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.ternmq.grpc.call.CallLimiter;
 import io.ternmq.grpc.call.CallLoop;
+import io.ternmq.grpc.call.ConnectionAttributes;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.gateway.GrpcGateway;
@@ -76,6 +79,8 @@ public final class GrpcServer implements AutoCloseable {
     private final Node node;
     private final InboundBytes inbound;
     private final CallLimiter calls;
+    private final TlsOrPlain tls;
+    private final ConnectionAttributes attributes = new ConnectionAttributes();
     private final Server server;
     private boolean isStarted;
     private volatile @Nullable ServerChannel listener;
@@ -98,11 +103,8 @@ public final class GrpcServer implements AutoCloseable {
         for (EventLoop loop : eventLoops.loops()) {
             loops.put(loop, new CallLoop(loop, settings.limits().stalledMs()));
         }
-        var negotiator = new TlsOrPlain(
-                new TlsContexts(settings.tls(), node.clock()),
-                settings.tls().isRequired(),
-                node::offload,
-                this::onNewConnection);
+        this.tls = new TlsOrPlain(
+                new TlsContexts(settings.tls(), node.clock()), settings.tls().isRequired(), node::offload);
         GrpcLimits limits = settings.limits();
         this.inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), node.memory());
         this.calls = new CallLimiter(limits.callsMax(), node.memory());
@@ -114,7 +116,7 @@ public final class GrpcServer implements AutoCloseable {
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
                 .decompressorRegistry(UNCOMPRESSED)
-                .protocolNegotiator(negotiator)
+                .addTransportFilter(attributes)
                 .addStreamTracerFactory(inbound)
                 .addStreamTracerFactory(calls)
                 .intercept(calls)
@@ -182,8 +184,24 @@ public final class GrpcServer implements AutoCloseable {
 
     private ServerChannel newListener() {
         ServerChannel created = eventLoops.serverChannels().newChannel();
+        created.pipeline().addLast(new Acceptor());
         listener = created;
         return created;
+    }
+
+    /** Sees each new connection before gRPC does, so that our handlers come first in its pipeline. */
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            ((Channel) accepted).pipeline().addLast(new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel connection) {
+                    onNewConnection(connection);
+                }
+            });
+            tls.install((Channel) accepted);
+            context.fireChannelRead(accepted);
+        }
     }
 
     /** Handles a tunnel from a gateway like a newly accepted connection. Callable from any thread. */
@@ -240,7 +258,7 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
-    private Attributes onNewConnection(Channel channel) {
+    private void onNewConnection(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
         ClientThrottles throttles = new ClientThrottles(sendRate, node.clock().time());
         GrpcConnection connection =
@@ -263,6 +281,6 @@ public final class GrpcServer implements AutoCloseable {
                 node.memory().releaseConnection(CONNECTION_BYTES);
             }
         });
-        return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();
+        attributes.add(connection);
     }
 }

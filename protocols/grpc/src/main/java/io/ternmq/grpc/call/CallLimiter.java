@@ -1,6 +1,5 @@
 package io.ternmq.grpc.call;
 
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -19,7 +18,8 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     /** The heap estimate of a call, without its headers. */
     private static final int CALL_BYTES = 2 * 1024;
 
-    private static final int HEADER_PART_BYTES = 24;
+    /** The heap estimate of a header, without the bytes of its name and value. */
+    private static final int HEADER_BYTES = 48;
 
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger shortCount = new AtomicInteger();
@@ -67,10 +67,12 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
                 : MemoryUse.REQUESTS;
     }
 
+    /** Measures the text form, {@code name=value,…}, because gRPC's getters reject some names that clients can send. */
     private static long heapBytes(Metadata headers) {
-        long bytes = CALL_BYTES;
-        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
-            bytes += HEADER_PART_BYTES + nameOrValue.length;
+        String text = headers.toString();
+        long bytes = CALL_BYTES + text.length();
+        for (int at = text.indexOf('='); at >= 0; at = text.indexOf('=', at + 1)) {
+            bytes += HEADER_BYTES;
         }
         return bytes;
     }

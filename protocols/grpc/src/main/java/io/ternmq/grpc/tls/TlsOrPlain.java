@@ -1,129 +1,163 @@
 package io.ternmq.grpc.tls;
 
-import io.grpc.Attributes;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.AsciiString;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.tls.TlsInitializer;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Serves TLS and plaintext on one port, chosen by the client's first byte. gRPC's public API allows only TLS or only
- * plaintext on a port, so this class uses three of gRPC's {@code Internal…} classes.
+ * Serves TLS and plaintext on one port, chosen by the client's first byte. gRPC allows only one of them on a port, so
+ * it is configured for plaintext, and TLS ends in a handler before gRPC's own.
  */
-public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNegotiator {
+@SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
+public final class TlsOrPlain {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsOrPlain.class);
+
     /** The content type (first byte) of a TLS handshake record. */
     private static final int TLS_HANDSHAKE = 22;
 
-    private final Supplier<SslContext> context;
-    private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
-    private final Function<Channel, Attributes> connectionAttributes;
+    private static final long NEGOTIATION_S_MAX = 120;
 
+    private final Supplier<SslContext> contexts;
     private final boolean isTlsRequired;
     private final TlsInitializer preparation;
-    private @Nullable SslContext usedContext;
-    private InternalProtocolNegotiator.@Nullable ProtocolNegotiator tls;
 
     /**
-     * @param context supplies the context for each TLS connection
+     * @param contexts supplies the context for each TLS connection
      * @param isTlsRequired whether plaintext connections are closed
      * @param backgroundExecutor runs slow work off the event loops
-     * @param connectionAttributes creates the attributes of a new connection
      */
-    public TlsOrPlain(
-            Supplier<SslContext> context,
-            boolean isTlsRequired,
-            Executor backgroundExecutor,
-            Function<Channel, Attributes> connectionAttributes) {
-        this.context = context;
+    public TlsOrPlain(Supplier<SslContext> contexts, boolean isTlsRequired, Executor backgroundExecutor) {
+        this.contexts = contexts;
         this.isTlsRequired = isTlsRequired;
-        this.connectionAttributes = connectionAttributes;
-        this.preparation = new TlsInitializer(this::tls, backgroundExecutor);
+        this.preparation = new TlsInitializer(contexts::get, backgroundExecutor);
         if (isTlsRequired) {
             preparation.begin();
         }
     }
 
-    @Override
-    public AsciiString scheme() {
-        return plain.scheme();
+    /** Call before gRPC adds its handlers to the connection. */
+    public void install(Channel connection) {
+        var negotiation = new Negotiation(connection);
+        connection.pipeline().addLast(new ProtocolDetector(negotiation), negotiation);
     }
 
-    @Override
-    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
-        return new ProtocolDetector(grpcHandler);
-    }
-
-    @Override
-    public void close() {
-        plain.close();
-    }
-
-    private synchronized InternalProtocolNegotiator.ProtocolNegotiator tls() {
-        SslContext now = context.get();
-        InternalProtocolNegotiator.ProtocolNegotiator known = tls;
-        if (known == null || !now.equals(usedContext)) {
-            known = InternalProtocolNegotiators.serverTls(now);
-            tls = known;
-            usedContext = now;
-        }
-        return known;
-    }
-
-    /** Waits for the first byte, then replaces itself with the TLS or plaintext handler. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
+    /** Waits for the first byte, then removes itself or becomes the TLS handler. */
     private final class ProtocolDetector extends ByteToMessageDecoder {
-        private final GrpcHttp2ConnectionHandler grpcHandler;
-        private ProtocolNegotiationEvent negotiationEvent = InternalProtocolNegotiationEvent.getDefault();
+        private final Negotiation negotiation;
 
-        ProtocolDetector(GrpcHttp2ConnectionHandler grpcHandler) {
-            this.grpcHandler = grpcHandler;
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-            if (event instanceof ProtocolNegotiationEvent negotiation) {
-                Attributes known = InternalProtocolNegotiationEvent.getAttributes(negotiation);
-                negotiationEvent = InternalProtocolNegotiationEvent.withAttributes(
-                        negotiation,
-                        known.toBuilder()
-                                .setAll(connectionAttributes.apply(context.channel()))
-                                .build());
-            } else {
-                super.userEventTriggered(context, event);
-            }
+        ProtocolDetector(Negotiation negotiation) {
+            this.negotiation = negotiation;
         }
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            boolean isTls = in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE;
-            // The gateway has already terminated the client's TLS.
-            if (!isTls && isTlsRequired && ShardDialer.Origin.of(context.channel()) == null) {
+            if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
+                if (preparation.ensureReady(context)) {
+                    context.pipeline()
+                            .addAfter(context.name(), null, contexts.get().newHandler(context.alloc()));
+                    context.pipeline().remove(this);
+                }
+            } else if (isTlsRequired && ShardDialer.Origin.of(context.channel()) == null) {
+                // A tunnel is exempt, because its gateway has already terminated the client's TLS.
                 in.skipBytes(in.readableBytes());
                 context.close();
+            } else {
+                context.pipeline().remove(negotiation).remove(this);
+            }
+        }
+    }
+
+    /** Holds back gRPC's first frames, which it writes at once, until the connection is ready for HTTP/2. */
+    private static final class Negotiation extends ChannelDuplexHandler {
+        private final Channel connection;
+        private @Nullable PendingWriteQueue held;
+        private @Nullable Future<?> timeout;
+        private boolean hasFailed;
+
+        Negotiation(Channel connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            timeout = context.executor().schedule(() -> fail(context), NEGOTIATION_S_MAX, TimeUnit.SECONDS);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            if (held == null) {
+                held = new PendingWriteQueue(context);
+            }
+            held.add(message, promise);
+        }
+
+        /** Drops what a rejected client has sent after its handshake. */
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ReferenceCountUtil.release(message);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
+                context.fireUserEventTriggered(event);
+            } else if (handshake.isSuccess() && !hasFailed && speaksHttp2()) {
+                context.pipeline().remove(this);
+            } else {
+                fail(context);
+            }
+        }
+
+        private boolean speaksHttp2() {
+            SslHandler tls = connection.pipeline().get(SslHandler.class);
+            return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("Closing the connection from {} to the gRPC port", connection.remoteAddress(), cause);
+            fail(context);
+        }
+
+        private void fail(ChannelHandlerContext context) {
+            hasFailed = true;
+            context.close();
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            if (held == null) {
                 return;
             }
-            if (isTls && !preparation.ensureReady(context)) {
-                return;
+            if (connection.isActive()) {
+                held.removeAndWriteAll();
+                context.flush();
+            } else {
+                held.removeAndFailAll(new ClosedChannelException());
             }
-            ChannelHandler next = (isTls ? tls() : plain).newHandler(grpcHandler);
-            context.pipeline().addAfter(context.name(), null, next);
-            context.fireUserEventTriggered(negotiationEvent);
-            context.pipeline().remove(this);
         }
     }
 }
