@@ -10,6 +10,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -52,6 +53,12 @@ class ArchitectureTest {
             "io.ternmq.embedded.RealTime",
             "io.ternmq.client.TernProvider",
             "io.ternmq.jdbc.JdbcProvider");
+
+    /** These open members of our own records, or of the JDK. None of them touches a library. */
+    private static final Set<String> OPENING_MEMBERS = Set.of(
+            "io.ternmq.protocol.codec.RecordShape",
+            "io.ternmq.protocol.BufferAccess",
+            "io.ternmq.cli.terminal.PipeReader");
 
     /** These talk to the person at the terminal. */
     private static final String[] TALKING = {
@@ -210,6 +217,17 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..");
 
+    /** An upgrade of a library can change what a private member means without changing its name. */
+    @ArchTest
+    static final ArchRule nobodyReachesPrivateMembersOfLibraries =
+            noClasses().that(are(not(oneOf(OPENING_MEMBERS)))).should().accessTargetWhere(opensAMember());
+
+    @ArchTest
+    static final ArchRule nobodyUsesTheInternalClassesOfGrpc = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("(.*\\.)?io\\.grpc\\.(.*\\.)?(internal\\.|Internal).*");
+
     /** What answers clients shall not begin to ask others by itself. */
     @ArchTest
     static final ArchRule onlyCommandsUseTheClient = noClasses()
@@ -332,6 +350,15 @@ class ArchitectureTest {
 
     private static DescribedPredicate<JavaClass> nameEndingIn(String end) {
         return describe("named …" + end, type -> type.getName().endsWith(end));
+    }
+
+    private static DescribedPredicate<JavaAccess<?>> opensAMember() {
+        Set<String> methods =
+                Set.of("setAccessible", "trySetAccessible", "privateLookupIn", "getDeclaredField", "getDeclaredFields");
+        return describe(
+                "a way to a private member",
+                access -> methods.contains(access.getName())
+                        || access.getTargetOwner().getName().matches("(sun|jdk\\.internal)\\.misc\\.Unsafe"));
     }
 
     private static DescribedPredicate<JavaCall<?>> readsTheTime() {
