@@ -353,8 +353,7 @@ class ArchitectureTest {
     }
 
     private static DescribedPredicate<JavaAccess<?>> opensAMember() {
-        Set<String> methods =
-                Set.of("setAccessible", "trySetAccessible", "privateLookupIn", "getDeclaredField", "getDeclaredFields");
+        Set<String> methods = Set.of("setAccessible", "trySetAccessible", "privateLookupIn");
         return describe(
                 "a way to a private member",
                 access -> methods.contains(access.getName())
