@@ -3,7 +3,6 @@ package io.ternmq.cli;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.lang.reflect.RecordComponent;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Parses and formats the field values of alerts, rules, channels and silences in the same notation as the REST API.
  */
 final class AlertText {
-    private static final Quantity TIME = Quantity.time(0, Duration.ofDays(3_650).toMillis());
+    private static final Quantity TIME =
+            Quantity.shortTime(0, Duration.ofDays(3_650).toMillis());
 
     private AlertText() {}
 
@@ -40,12 +40,15 @@ final class AlertText {
         }
     }
 
-    /** Parses a duration such as 5m or PT1H30M; a number without a unit is in milliseconds. */
+    /**
+     * Parses a duration such as 5m or PT1H30M. A number without a unit is in milliseconds, so it must be whole seconds:
+     * whoever writes 300 does not mean 0.3 s.
+     */
     static Duration duration(String option, String text) {
-        try {
-            return TIME.parse(text).map(Duration::ofMillis).orElseGet(() -> Duration.parse(text));
-        } catch (DateTimeException invalid) {
-            throw new UsageException(option + ": '" + text + "' (expected: a duration such as 5m or PT1H30M)");
+        long ms = Amounts.parse(option, text, TIME);
+        if (text.strip().matches("\\d+") && ms % 1_000 != 0) {
+            throw new UsageException(option + ": '" + text + "' (expected: a duration with a unit, such as 90s or 5m)");
         }
+        return Duration.ofMillis(ms);
     }
 }

@@ -55,6 +55,6 @@ public final class Amounts {
     public static long parse(String option, String text, Quantity type) {
         return type.parse(text.strip())
                 .orElseThrow(() -> new UsageException(
-                        option + ": '" + text + "' (expected: " + type.expectation() + "; " + type.hint() + ")"));
+                        option + ": '" + text + "' (expected: " + type.expectation() + "; " + type.hint(text) + ")"));
     }
 }

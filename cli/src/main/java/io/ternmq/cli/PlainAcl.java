@@ -192,17 +192,21 @@ final class PlainAcl {
         return rights;
     }
 
-    private static @Nullable Node value(MappingNode fields, String name) {
+    private @Nullable Node value(MappingNode fields, String name) {
+        Node found = null;
         for (NodeTuple field : fields.getValue()) {
             if (field.getKeyNode() instanceof ScalarNode key
                     && key.getValue().strip().equals(name)) {
-                return field.getValueNode();
+                if (found != null) {
+                    throw invalid(key, name + " for the second time", "each key once");
+                }
+                found = field.getValueNode();
             }
         }
-        return null;
+        return found;
     }
 
-    private static String text(MappingNode fields, String name, String missing) {
+    private String text(MappingNode fields, String name, String missing) {
         return value(fields, name) instanceof ScalarNode scalar
                         && !scalar.getValue().isBlank()
                 ? scalar.getValue().strip()

@@ -1,5 +1,7 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.InstantText;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.time.DateTimeException;
@@ -10,15 +12,12 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoField;
-import java.util.List;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Parses a point in time on the command line: relative, ISO 8601, epoch, or in the formats of RocketMQ's tools. */
+/** Parses a point in time on the command line: relative, only digits, or a date as {@link InstantText} reads it. */
 public final class TimeArgument {
 
     private static final long TEN_YEARS_MS = Duration.ofDays(3_653).toMillis();
@@ -28,30 +27,14 @@ public final class TimeArgument {
 
     private static final Quantity DISTANCE = Quantity.time(0, TEN_YEARS_MS);
 
-    /**
-     * {@code 2026-01-31T12:00}, also with a space or RocketMQ's {@code #} as the separator; seconds and fractions are
-     * optional.
-     */
-    private static final DateTimeFormatter LOCAL = new DateTimeFormatterBuilder()
-            .append(DateTimeFormatter.ISO_LOCAL_DATE)
-            .appendPattern("['T'][ ]['#']HH:mm[:ss]")
-            .optionalStart()
-            .appendPattern("[.][:]")
-            .appendFraction(ChronoField.MILLI_OF_SECOND, 1, 3, false)
-            .optionalEnd()
-            .toFormatter(Locale.ROOT);
     /** RocketMQ's {@code consumeTimestamp}. */
-    private static final DateTimeFormatter DIGITS = DateTimeFormatter.ofPattern("uuuuMMddHHmmss", Locale.ROOT);
+    private static final DateTimeFormatter DIGITS =
+            DateTimeFormatter.ofPattern("uuuuMMddHHmmss", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
 
     private static final int DATE_DIGITS = 8;
     private static final int SECOND_DIGITS = 10;
     private static final int MILLISECOND_DIGITS = 13;
     private static final int DATE_AND_TIME_DIGITS = 14;
-
-    private static final List<Function<String, Instant>> FORMS = List.of(
-            text -> OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(),
-            text -> inLocalZone(LocalDateTime.parse(text, LOCAL)),
-            text -> inLocalZone(LocalDate.parse(text).atStartOfDay()));
 
     private TimeArgument() {}
 
@@ -83,12 +66,20 @@ public final class TimeArgument {
 
     private static long parse(String option, String text, long nowMs) {
         String trimmed = text.strip();
-        return relative(trimmed, nowMs)
-                .or(() -> number(trimmed))
-                .or(() -> date(trimmed))
-                .orElseThrow(() -> new UsageException(option + ": '" + text + "' (expected: a time such as '1h ago',"
-                        + " 'in 3 days', 2026-01-31, '2026-01-31 12:00', 2026-01-31T12:00:00Z, 20260131120000,"
-                        + " or seconds or milliseconds since 1970)"));
+        String cause = "";
+        try {
+            Optional<Long> timeMs = relative(trimmed, nowMs)
+                    .or(() -> number(trimmed.replaceFirst("^@(?=\\d{10}$)", "")))
+                    .or(() -> InstantText.parse(trimmed, ZoneId.systemDefault()).map(Instant::toEpochMilli));
+            if (timeMs.isPresent()) {
+                return timeMs.get();
+            }
+        } catch (IllegalArgumentException ambiguous) {
+            cause = "; " + ambiguous.getMessage();
+        }
+        throw new UsageException(option + ": '" + text + "' (expected: a time such as '1h ago', 'in 3 days',"
+                + " 2026-01-31, '2026-01-31 12:00', '2026-01-31 12:00 UTC', 2026-01-31T12:00:00Z, the output of date,"
+                + " 20260131120000, or seconds or milliseconds since 1970" + cause + ")");
     }
 
     /** Parses a relative time such as {@code now}, {@code 1h ago} or {@code in 3 days}. */
@@ -98,17 +89,20 @@ public final class TimeArgument {
             return Optional.of(nowMs);
         }
         if (words.endsWith(" ago")) {
-            return distance(words.substring(0, words.length() - " ago".length()))
-                    .map(ms -> nowMs - ms);
+            return distance(text.substring(0, text.length() - " ago".length())).map(ms -> nowMs - ms);
         }
         return words.startsWith("in ")
-                ? distance(words.substring("in ".length())).map(ms -> nowMs + ms)
+                ? distance(text.substring("in ".length())).map(ms -> nowMs + ms)
                 : Optional.empty();
     }
 
     /** Parses a duration. Requires a unit, since a bare number would be ambiguous. */
     private static Optional<Long> distance(String text) {
         boolean hasUnit = text.chars().anyMatch(Character::isLetter);
+        String cause = DurationText.cause(text, Duration.ofMillis(TEN_YEARS_MS));
+        if (!cause.isEmpty()) {
+            throw new IllegalArgumentException(cause.substring("; ".length()));
+        }
         return hasUnit ? DISTANCE.parse(text.strip()) : Optional.empty();
     }
 
@@ -123,19 +117,15 @@ public final class TimeArgument {
         return switch (text.length()) {
             case 1 -> number == 0 ? Optional.of(0L) : Optional.empty();
             case DATE_DIGITS ->
-                attempt(() -> inLocalZone(
-                        LocalDate.parse(text, DateTimeFormatter.BASIC_ISO_DATE).atStartOfDay()));
+                attempt(() -> LocalDate.parse(text, DateTimeFormatter.BASIC_ISO_DATE)
+                        .atStartOfDay(ZoneId.systemDefault())
+                        .toInstant());
             case SECOND_DIGITS -> Optional.of(number * 1_000);
             case MILLISECOND_DIGITS -> Optional.of(number);
-            case DATE_AND_TIME_DIGITS -> attempt(() -> inLocalZone(LocalDateTime.parse(text, DIGITS)));
+            case DATE_AND_TIME_DIGITS ->
+                attempt(() -> InstantText.inZone(LocalDateTime.parse(text, DIGITS), ZoneId.systemDefault()));
             default -> Optional.empty();
         };
-    }
-
-    private static Optional<Long> date(String text) {
-        return FORMS.stream()
-                .flatMap(form -> attempt(() -> form.apply(text)).stream())
-                .findFirst();
     }
 
     private static Optional<Long> attempt(Supplier<Instant> form) {
@@ -144,10 +134,6 @@ public final class TimeArgument {
         } catch (DateTimeException | ArithmeticException anotherForm) {
             return Optional.empty();
         }
-    }
-
-    private static Instant inLocalZone(LocalDateTime time) {
-        return time.atZone(ZoneId.systemDefault()).toInstant();
     }
 
     /** Returns a text such as {@code 2026-01-31T12:00:00+01:00 (3 days ago)}. */

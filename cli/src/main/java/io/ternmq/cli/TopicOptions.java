@@ -68,7 +68,7 @@ final class TopicOptions {
     @Option(
             names = "--retention",
             paramLabel = "TIME",
-            description = "how long messages are kept: a time such as 12h or 90d, forever, consumed (until every "
+            description = "how long messages are kept: a time such as 12h, 90d or 6mo, forever, consumed (until every "
                     + "group has consumed them), or default. Older messages are deleted at once")
     private @Nullable String retention;
 

@@ -27,7 +27,7 @@ record LiveSettingAdmin(LiveSettings settings, SettingStore store) implements Se
         } catch (SettingException invalid) {
             throw AdminException.invalid(String.valueOf(invalid.getMessage()));
         }
-        store.put(LiveSettings.storedKey(setting), value.trim());
+        store.put(LiveSettings.storedKey(setting), setting.type().portable(value.trim()));
         return applied(setting);
     }
 

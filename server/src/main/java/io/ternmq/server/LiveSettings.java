@@ -138,7 +138,8 @@ final class LiveSettings {
         ServerConfig after = configured;
         for (Map.Entry<Setting<?>, String> entry : stored.entrySet()) {
             try {
-                var reader = new SettingsReader().value(entry.getKey(), entry.getValue(), SettingAdmin.LIVE);
+                String text = entry.getKey().type().portable(entry.getValue());
+                var reader = new SettingsReader().value(entry.getKey(), text, SettingAdmin.LIVE);
                 after = after.withValuesOf(reader.settings(), List.of(entry.getKey()));
             } catch (SettingException ofAnotherVersion) {
                 LOG.warn("Ignoring a stored setting: {}", ofAnotherVersion.getMessage());

@@ -25,7 +25,7 @@ record ReplicaCount() implements ValueType<Integer> {
     }
 
     @Override
-    public String hint() {
+    public String hint(String rejected) {
         return "one replica tolerates no node failure, and an even number tolerates no more failures "
                 + "than one replica fewer";
     }

@@ -579,7 +579,7 @@ public final class ServerSetting {
 
     public static final Setting<Long> BACKUP_INTERVAL = define(
             "backup.interval",
-            Quantity.time(SECOND_MS, TEN_YEARS_MS).orZeroFor("no schedule"),
+            Quantity.shortTime(SECOND_MS, TEN_YEARS_MS).orZeroFor("no schedule"),
             "0",
             "Time between scheduled backups.");
 

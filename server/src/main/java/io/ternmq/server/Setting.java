@@ -24,7 +24,7 @@ public record Setting<T>(String key, ValueType<T> type, String defaultText, Stri
     }
 
     private static String errorMessage(String key, String text, ValueType<?> type) {
-        String hint = type.hint().isEmpty() ? "" : "; " + type.hint();
+        String hint = type.hint(text).isEmpty() ? "" : "; " + type.hint(text);
         return key + ": '" + text + "' (expected: " + type.expectation() + hint + ")";
     }
 }

@@ -1,11 +1,11 @@
 package io.ternmq.server;
 
 import io.ternmq.cli.text.NearestWord;
+import io.ternmq.cli.text.PropertiesFile;
 import io.ternmq.cli.text.TextFile;
 import io.ternmq.registry.ServiceAddress;
 import java.io.File;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +23,8 @@ public final class SettingsReader {
     private static final Pattern URL = Pattern.compile("(?i)(jdbc:|[a-z][a-z0-9+]+://).*", Pattern.DOTALL);
 
     private static final Pattern REGISTRY_URL = Pattern.compile("(?i)[a-z][a-z+]+://.*", Pattern.DOTALL);
+
+    private static final Pattern QUOTED = Pattern.compile("[\"'“”„‘’].*[\"'“”‘’]", Pattern.DOTALL);
 
     private final Map<String, Object> valueByKey = new HashMap<>();
     private final Map<String, ServerConfig.RawValue> rawValueByKey = new HashMap<>();
@@ -63,22 +65,18 @@ public final class SettingsReader {
     }
 
     static Properties properties(String text) throws IOException {
-        Properties properties = new Properties();
-        try {
-            if (File.separatorChar == '\\') {
-                rejectSingleBackslash(text);
-            }
-            properties.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException(malformed.getMessage(), malformed);
+        String lines = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        if (File.separatorChar == '\\') {
+            rejectSingleBackslash(lines);
         }
-        return properties;
+        PropertiesFile.rejectTrailingComments(lines);
+        return PropertiesFile.parse(lines);
     }
 
     private SettingsReader add(Properties properties, String source) {
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             String value = properties.getProperty(key, "").trim();
-            if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
+            if (QUOTED.matcher(value).matches()) {
                 throw new SettingException(key + ": a quoted value in " + source
                         + " (expected: no quotes; in a properties file they are part of the value)");
             }
@@ -88,12 +86,12 @@ public final class SettingsReader {
     }
 
     /** The properties format would silently turn the Windows path {@code C:\data\mq} into {@code C:datamq}. */
-    private static void rejectSingleBackslash(String text) {
+    private static void rejectSingleBackslash(String text) throws IOException {
         List<String> lines = text.lines().map(String::strip).toList();
         for (int i = 0; i < lines.size(); i++) {
-            String unescaped = lines.get(i).replaceAll("\\\\([\\\\:=]|u\\p{XDigit}{4}|$)", "");
+            String unescaped = lines.get(i).replaceAll("\\\\([\\\\:=#]|u\\p{XDigit}{4}|$)", "");
             if (!unescaped.startsWith("#") && !unescaped.startsWith("!") && unescaped.contains("\\")) {
-                throw new IllegalArgumentException(
+                throw new IOException(
                         "line " + (i + 1) + " has a single backslash; write paths as C:/data or C:\\\\data");
             }
         }

@@ -119,7 +119,13 @@ public final class StoreServer implements AutoCloseable {
         return Stream.of(config.get(ServerSetting.STORE_SETTINGS).split(","))
                 .filter(pair -> !pair.isEmpty())
                 .map(pair -> pair.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0].strip(), pair -> pair[1].strip(), (first, last) -> last));
+                .collect(Collectors.toMap(pair -> pair[0].strip(), pair -> pair[1].strip(), (first, last) -> {
+                    if (!first.equals(last)) {
+                        throw new SettingException(ServerSetting.STORE_SETTINGS.key() + ": one name with the values '"
+                                + first + "' and '" + last + "' (expected: each name once)");
+                    }
+                    return last;
+                }));
     }
 
     /** Returns the HTTP ports in the configured order. */

@@ -2,9 +2,9 @@ package io.ternmq.cli.client;
 
 import io.ternmq.Credentials;
 import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.cli.text.PropertiesFile;
 import io.ternmq.cli.text.TextFile;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -27,8 +27,7 @@ public final class CredentialsFile {
 
     /** @throws IOException if it cannot be read */
     public static Credentials read(Path file) throws IOException {
-        var lines = new Properties();
-        lines.load(new StringReader(TextFile.read(file)));
+        Properties lines = PropertiesFile.parse(TextFile.read(file));
         String user = value(lines, "user", "accessKey");
         String secret = value(lines, "secret", "secretKey");
         if (user == null || secret == null) {

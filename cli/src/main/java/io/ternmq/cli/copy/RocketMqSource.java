@@ -6,11 +6,11 @@ import io.ternmq.UnavailableException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.client.admin.SystemNames;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.message.Origin;
-import io.ternmq.engine.Quantities;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -166,7 +166,8 @@ final class RocketMqSource implements CopySource {
                 .ask(broker, RequestCode.GET_ALL_DELAY_OFFSET, JsonObject::read)
                 .object("offsetTable");
         for (int level = 1; level <= delays.length; level++) {
-            long delayMs = Quantities.time(delays[level - 1]).orElseThrow().toMillis();
+            long delayMs =
+                    DurationText.parseStored(delays[level - 1]).orElseThrow().toMillis();
             long unused = endpoint.readFrom(
                     new Partition(LEVEL_TOPIC, broker, level - 1),
                     delivered.number(Integer.toString(level), 0),

@@ -12,7 +12,12 @@ public interface ValueType<T> {
     String expectation();
 
     /** Returns extra help for a rejected value, such as the accepted units; empty if there is none. */
-    default String hint() {
+    default String hint(String rejected) {
         return "";
+    }
+
+    /** Returns a valid text in a notation that every version reads, for storing it. */
+    default String portable(String text) {
+        return text;
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.client;
 
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.engine.Quantities;
@@ -92,8 +93,9 @@ record ClientSettings(
                     name,
                     defaultValue,
                     max,
-                    value -> Quantities.time(value).map(Duration::toMillis),
-                    "a time such as 500ms or 3s, 1ms.." + max + "ms");
+                    value -> DurationText.parse(value, Duration.ofMillis(max)).map(Duration::toMillis),
+                    "a time such as 500ms or 3s, 1ms.." + max + "ms"
+                            + DurationText.cause(settings.getOrDefault(name, ""), Duration.ofMillis(max)));
         }
 
         private long inRange(

@@ -1,5 +1,6 @@
 package io.ternmq.embedded;
 
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.engine.Quantities;
 import io.ternmq.log.LogSettings;
 import io.ternmq.node.backup.BackupSettings;
@@ -164,7 +165,8 @@ record EmbeddedSettings(
         return Quantities.time(value)
                 .filter(time -> time.compareTo(DURATION_MIN) >= 0 && time.compareTo(DURATION_MAX) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        name + ": '" + value + "' (expected: a duration above 0, such as 6s, 7d or PT72H)"));
+                        name + ": '" + value + "' (expected: a duration above 0, such as 6s, 7d or PT72H"
+                                + DurationText.cause(value, DURATION_MAX) + ")"));
     }
 
     private static long number(Map<String, String> settings, String name, long defaultValue, long min, long max) {

@@ -1,6 +1,6 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.engine.Quantities;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.jdbc.schema.SchemaNames;
 import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
@@ -92,9 +92,10 @@ record JdbcSettings(
     private static Duration time(
             Map<String, String> settings, String name, String otherwise, Duration min, Duration max) {
         String value = settings.getOrDefault(name, otherwise);
-        return Quantities.time(value)
+        return DurationText.parse(value, max)
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0)
-                .orElseThrow(() -> new IllegalArgumentException(name + ": '" + value + "' (expected: " + min.toMillis()
-                        + "ms to " + max.toSeconds() + "s, such as 7d, 5s or 200ms)"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        name + ": '" + value + "' (expected: " + min.toMillis() + "ms to " + max.toSeconds()
+                                + "s, such as 7d, 5s or 200ms" + DurationText.cause(value, max) + ")"));
     }
 }

@@ -36,7 +36,7 @@ class QuantitiesTest {
                 "mb",
                 "-1",
                 "1.5m",
-                "3 weeks",
+                "3 fortnights",
                 "PT",
                 "-PT1S",
                 "PT-1S",

@@ -284,6 +284,10 @@ class RetentionContractTest {
         }
 
         assertThat(admin.topicSettings(topic).orElseThrow().attributes()).isEqualTo(attributes);
+        assertThatThrownBy(() -> configure(settings -> settings.attribute("retention.time", "6M")))
+                .hasMessageContaining("6m for minutes or 6mo for months");
+        configure(settings -> settings.attribute("retention.time", "6mo"));
+        assertThat(admin.topicSettings(topic).orElseThrow().attributes()).containsEntry("retention.time", "180d");
         assertThatThrownBy(() -> configure(settings -> settings.attribute("retention.time", "soon")))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("retention.time: soon (expected: a time");

@@ -26,11 +26,24 @@ class SettingsDocTest {
            `--cluster` and `--join`
         5. a live change
 
-        An unknown key or a value out of range stops the start with the key, the value and what was expected.
+        An unknown key or a value out of range stops the start with the key, the value and what was expected. So do, in a
+        file, quotes around a value, a comment after a value, and two different values for one key. Write `\\#` for a `#` that
+        would look like the start of a comment.
 
-        Sizes are written as `1048576`, `64MiB`, `64mb` or `64 M`, durations as `1500`, `1500ms`, `90s` or `3 days`. Units
-        are B, KiB, MiB, GiB, TiB (each 1,024 of the one before, also when written KB, MB, GB, TB) and ms, s, m, h, d. The
-        case of letters does not matter, in `TRUE` and `Async` neither.
+        ## Sizes and durations
+
+        Settings, commands, REST, topic attributes, and the settings of Java and Spring share one notation.
+
+        | | examples | units |
+        |---|---|---|
+        | size | `1048576`, `64MiB`, `64mb`, `64 M`, `20Gi` | B, KiB, MiB, GiB, TiB; each is 1,024 of the one before, also as KB, MB, GB, TB |
+        | duration | `90s`, `3 days`, `1h30m`, `2w`, `6mo`, `1y`, `PT72H` | ms, s, m, h, d, w, mo (30 days), y (365 days) |
+
+        - Numbers are whole. A duration without a unit is in milliseconds, except in
+          [options of commands](command-line.md#values). Topic attributes need a unit.
+        - The case of letters does not matter, in `TRUE` and `Async` neither. **The exception is `6M`.** Where it could mean
+          six months, as in a retention time, it is rejected: write `6m` or `6mo`. Elsewhere it means minutes.
+        - Topic attributes and live settings are stored in units up to days, so `6mo` is shown as `180d`.
 
         ## Change settings live
 

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsReaderTest {
 
@@ -75,6 +77,44 @@ class SettingsReaderTest {
         assertThatThrownBy(() -> reader.file(missing))
                 .isInstanceOf(SettingException.class)
                 .hasMessageStartingWith("--config: '" + missing + "' (expected: a properties file in UTF-8)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" # nightly", "\t#nightly", "# nightly", " ; nightly", " // nightly", " #"})
+    void rejectsACommentAfterAValue(String comment) throws IOException {
+        Path file = write("# backups\nbackup.destination=/mnt/backups" + comment + "\n");
+        assertThatThrownBy(() -> reader.file(file)).hasMessageContaining("line 2 has a comment after its value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/mnt/disk #2", "/mnt/a#b", "/mnt/a \\# b"})
+    void keepsAHashThatBelongsToAValue(String path) throws IOException {
+        reader.file(write("backup.destination=" + path + "\nmqtt.topic-map=a/# = first, \\\n  #=rest\n"));
+        assertThat(reader.settings().get(ServerSetting.BACKUP_DESTINATION)).isEqualTo(path.replace("\\", ""));
+    }
+
+    @Test
+    void rejectsTwoValuesForOneKeyInAFile() throws IOException {
+        reader.file(write("log.retention-time=30d\nlog.retention-time = 30d\n"));
+        Path file = write("log.retention-time=30d\nflush.mode=async\nlog.retention-time: 1d\n");
+        assertThatThrownBy(() -> reader.file(file)).hasMessageContaining("lines 1 and 3 give the same key different");
+    }
+
+    @Test
+    void rejectsAnUpperCaseMOnlyWhereItCouldMeanMonths() {
+        assertThatThrownBy(() -> reader.text("log.retention-time", "6M", "--set"))
+                .hasMessageContaining("write 6m for minutes or 6mo for months");
+        reader.text("backup.interval", "30M", "--set").text("registry.time-to-live", "1M", "--set");
+        assertThat(reader.settings().get(ServerSetting.BACKUP_INTERVAL)).isEqualTo(30 * 60_000L);
+    }
+
+    @Test
+    void aStoredSettingKeepsItsMeaningAcrossVersions() {
+        var live = new LiveSettings(reader.settings(), true);
+        live.load(key -> key.equals(LiveSettings.storedKey(ServerSetting.RETENTION_TIME)) ? "30M" : null);
+
+        assertThat(live.current().get(ServerSetting.RETENTION_TIME)).isEqualTo(30 * 60_000L);
+        assertThat(ServerSetting.RETENTION_TIME.type().portable("6mo")).isEqualTo("180d");
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class MetadataReplicator {
             if (known == null || !known.config().equals(topic)) {
                 isComplete &= attempt.test(
                         "topic " + topic.name(),
-                        () -> change(shard, snapshot, decision -> StateCommands.putTopic(decision, topic)));
+                        () -> change(shard, snapshot, decision -> StateCommands.copyTopic(decision, topic)));
             }
         }
         for (GroupConfig group : snapshot.groups()) {

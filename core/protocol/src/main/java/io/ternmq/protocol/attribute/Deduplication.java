@@ -1,6 +1,7 @@
 package io.ternmq.protocol.attribute;
 
-import java.util.Locale;
+import io.ternmq.admin.text.DurationText;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +10,10 @@ import org.jspecify.annotations.Nullable;
  * A topic's deduplication window: how long message ids are remembered so that a resent message is stored only once.
  */
 public final class Deduplication {
-    /** The topic attribute: an integer followed by ms, s, m, h or d. */
+    /** The topic attribute: a duration with a unit. */
     public static final String WINDOW = "deduplication.window";
 
     public static final long WINDOW_MS_MAX = TimeUnit.DAYS.toMillis(7);
-
-    private static final int DIGITS_MAX = 9;
 
     private Deduplication() {}
 
@@ -27,28 +26,17 @@ public final class Deduplication {
     /** Returns an error message, or null if the value is valid. */
     public static @Nullable String problem(String window) {
         return parse(window) < 0
-                ? WINDOW + ": " + window + " (expected: a time such as 30s, 10m or 2h, at most 7d)"
+                ? WINDOW + ": " + window + " (expected: a time such as 30s, 10m or 2h, at most 7d"
+                        + DurationText.cause(window, Duration.ZERO) + ")"
                 : null;
     }
 
     /** Returns the window in milliseconds, or a negative number if the text is invalid. */
     private static long parse(String text) {
-        int digits = 0;
-        while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
-            digits++;
-        }
-        if (digits == 0 || digits > DIGITS_MAX) {
-            return -1;
-        }
-        long unitMs = switch (text.substring(digits).trim().toLowerCase(Locale.ROOT)) {
-            case "ms" -> 1;
-            case "s" -> TimeUnit.SECONDS.toMillis(1);
-            case "m", "min" -> TimeUnit.MINUTES.toMillis(1);
-            case "h" -> TimeUnit.HOURS.toMillis(1);
-            case "d" -> TimeUnit.DAYS.toMillis(1);
-            default -> -1;
-        };
-        long windowMs = Long.parseLong(text.substring(0, digits)) * unitMs;
-        return windowMs > 0 && windowMs <= WINDOW_MS_MAX ? windowMs : -1;
+        return DurationText.parse(text, Duration.ofMillis(WINDOW_MS_MAX))
+                .filter(window -> text.chars().anyMatch(Character::isLetter))
+                .map(Duration::toMillis)
+                .filter(ms -> ms > 0 && ms <= WINDOW_MS_MAX)
+                .orElse(-1L);
     }
 }

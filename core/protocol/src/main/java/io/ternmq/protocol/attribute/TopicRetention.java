@@ -1,11 +1,10 @@
 package io.ternmq.protocol.attribute;
 
+import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.SizeText;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +33,11 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     public static final TopicRetention NONE = new TopicRetention(DEFAULT, false, UNLIMITED);
 
     private static final long TIME_MS_MIN = 1_000;
-    private static final long TIME_MS_MAX = TimeUnit.DAYS.toMillis(36_500);
+    private static final Duration TIME_MAX = Duration.ofDays(36_500);
     private static final long BYTES_MIN = 1_024;
     private static final long BYTES_MAX = 1L << 50;
     private static final long INVALID = -1;
     private static final int PERCENT = 100;
-    private static final Pattern QUANTITY = Pattern.compile("([0-9]{1,16}) ?([a-z]*)");
 
     /** Returns the declared retention. An invalid stored value deletes nothing. */
     public static TopicRetention of(Map<String, String> attributes) {
@@ -49,7 +47,7 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
             return NONE;
         }
         return new TopicRetention(
-                time == null ? DEFAULT : orUnlimited(parseTime(time)),
+                time == null ? DEFAULT : orUnlimited(parseTime(time, Duration.ZERO)),
                 CONSUMED.equalsIgnoreCase(time),
                 size == null ? UNLIMITED : orUnlimited(parseSize(size)));
     }
@@ -80,12 +78,13 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     public static @Nullable String problem(String name, String value) {
         if (name.equals(SIZE)) {
             return parseSize(value) == INVALID
-                    ? SIZE + ": " + value + " (expected: a size such as 500m or 10g, from 1k to 1024t)"
+                    ? SIZE + ": " + value + " (expected: a size such as 500m or 10g, from 1k to 1024t"
+                            + SizeText.cause(value) + ")"
                     : null;
         }
-        return parseTime(value) == INVALID
-                ? TIME + ": " + value + " (expected: a time such as 30m, 12h or 90d, from 1s to 36500d; " + FOREVER
-                        + "; or " + CONSUMED + ")"
+        return parseTime(value, TIME_MAX) == INVALID
+                ? TIME + ": " + value + " (expected: a time such as 30m, 12h, 90d or 6mo, from 1s to 36500d; " + FOREVER
+                        + "; or " + CONSUMED + DurationText.cause(value, TIME_MAX) + ")"
                 : null;
     }
 
@@ -107,40 +106,21 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
         return (int) Math.min(PERCENT, used * PERCENT);
     }
 
-    private static long parseTime(String text) {
+    /** @param longest zero for a stored value, in which M means minutes */
+    private static long parseTime(String text, Duration longest) {
         if (FOREVER.equalsIgnoreCase(text) || CONSUMED.equalsIgnoreCase(text)) {
             return UNLIMITED;
         }
-        Matcher quantity = QUANTITY.matcher(text.toLowerCase(Locale.ROOT));
-        long unitMs = switch (quantity.matches() ? quantity.group(2) : "") {
-            case "ms" -> 1;
-            case "s" -> TimeUnit.SECONDS.toMillis(1);
-            case "m", "min" -> TimeUnit.MINUTES.toMillis(1);
-            case "h" -> TimeUnit.HOURS.toMillis(1);
-            case "d" -> TimeUnit.DAYS.toMillis(1);
-            default -> INVALID;
-        };
-        return unitMs == INVALID ? INVALID : scaled(quantity, unitMs, TIME_MS_MIN, TIME_MS_MAX);
+        return DurationText.parse(text, longest)
+                .filter(time -> text.chars().anyMatch(Character::isLetter)) // a unit is required
+                .map(Duration::toMillis)
+                .filter(ms -> ms >= TIME_MS_MIN && ms <= TIME_MAX.toMillis())
+                .orElse(INVALID);
     }
 
     private static long parseSize(String text) {
-        Matcher quantity = QUANTITY.matcher(text.toLowerCase(Locale.ROOT));
-        if (!quantity.matches()) {
-            return INVALID;
-        }
-        long unitBytes = switch (quantity.group(2)) {
-            case "", "b" -> 1;
-            case "k", "kb", "kib" -> 1L << 10;
-            case "m", "mb", "mib" -> 1L << 20;
-            case "g", "gb", "gib" -> 1L << 30;
-            case "t", "tb", "tib" -> 1L << 40;
-            default -> INVALID;
-        };
-        return unitBytes == INVALID ? INVALID : scaled(quantity, unitBytes, BYTES_MIN, BYTES_MAX);
-    }
-
-    private static long scaled(Matcher quantity, long unit, long min, long max) {
-        long number = Long.parseLong(quantity.group(1));
-        return number > max / unit || number * unit < min ? INVALID : number * unit;
+        return SizeText.parse(text)
+                .filter(bytes -> bytes >= BYTES_MIN && bytes <= BYTES_MAX)
+                .orElse(INVALID);
     }
 }

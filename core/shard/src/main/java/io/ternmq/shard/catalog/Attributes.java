@@ -2,12 +2,14 @@ package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.PortableAttributes;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,14 @@ public final class Attributes {
         String problem =
                 cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
         return problem != null ? problem : retentionProblem(topic);
+    }
+
+    /** Returns a valid topic as it is stored; see {@link PortableAttributes}. */
+    public static TopicConfig portable(TopicConfig topic) {
+        Map<String, String> attributes = new TreeMap<>(topic.attributes());
+        attributes.replaceAll(PortableAttributes::value);
+        return new TopicConfig(
+                topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), attributes);
     }
 
     private static @Nullable String retentionProblem(TopicConfig topic) {

@@ -252,11 +252,17 @@ public final class StateCommands {
     /** Creates or updates a topic as part of another command. */
     public static Topic putTopic(Decision decision, TopicConfig config) {
         Topic existing = decision.state().topics().get(config.name());
+        rejectIfInvalid(Attributes.problem(
+                config, existing == null ? Map.of() : existing.config().attributes()));
+        return copyTopic(decision, Attributes.portable(config));
+    }
+
+    /** Like {@link #putTopic}, for a topic that the metadata shard has accepted, perhaps by an older version's rules. */
+    public static Topic copyTopic(Decision decision, TopicConfig config) {
+        Topic existing = decision.state().topics().get(config.name());
         if (existing == null) {
             rejectIfBeingDeleted(decision, Deletion.Kind.TOPIC, config.name());
         }
-        rejectIfInvalid(Attributes.problem(
-                config, existing == null ? Map.of() : existing.config().attributes()));
         requireMemory(decision, config);
         if (existing == null && decision.state().settings().get(Partitioner.FIRST_UNIFIED_QUEUE) == null) {
             int nextQueueNo = decision.state().topics().createdQueueCount();

@@ -8,6 +8,7 @@ import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.PortableAttributes;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.sql.Connection;
@@ -81,7 +82,7 @@ public final class StoredAttributes {
         check(changes);
         Map<String, String> differing = new TreeMap<>();
         changes.forEach((name, value) -> {
-            String plain = value.replaceAll("[\\x00- ]", "");
+            String plain = PortableAttributes.value(name, value.replaceAll("[\\x00- ]", ""));
             if (!plain.equals(current.getOrDefault(name, ""))) {
                 differing.put(name, plain);
             }

@@ -7,6 +7,7 @@ import io.ternmq.admin.DefinitionAdmin.Imported;
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.http.api.AlertResource.RuleJson;
 import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ProblemException;
 import java.util.List;
@@ -26,7 +27,8 @@ public final class DefinitionResource {
             @Nullable List<GroupDefinition> groups,
             @Nullable List<ScheduleBody> schedules,
             @Nullable List<AlertAdmin.ChannelChange> alertChannels,
-            @Nullable List<RuleJson> alertRules) {
+            @Nullable List<RuleJson> alertRules)
+            implements Json.UniqueKeys {
         static Document of(DefinitionAdmin.Document all) {
             return new Document(
                     all.version(),

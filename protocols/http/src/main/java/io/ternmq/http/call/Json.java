@@ -71,6 +71,12 @@ public final class Json {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .build();
 
+    /**
+     * Marks a document that people edit, in which a repeated property is rejected. Other requests may carry a message's
+     * body, which is passed on as it is.
+     */
+    public interface UniqueKeys {}
+
     private Json() {}
 
     public static byte[] bytes(Object value) {
@@ -166,6 +172,9 @@ public final class Json {
     static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
         byte[] utf8 = withoutByteOrderMark(bytes);
         try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
+            if (UniqueKeys.class.isAssignableFrom(type)) {
+                in.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+            }
             T value = MAPPER.readValue(in, type);
             if (value == null) {
                 throw ProblemException.invalid("body", "null", "a JSON object");

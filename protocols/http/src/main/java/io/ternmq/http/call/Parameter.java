@@ -81,10 +81,7 @@ public record Parameter<T>(
                 "string",
                 "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max),
                 doc,
-                text -> {
-                    Duration value = TimeText.duration(text);
-                    return value == null || value.compareTo(max) > 0 ? null : value;
-                });
+                text -> TimeText.duration(text, max));
     }
 
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {

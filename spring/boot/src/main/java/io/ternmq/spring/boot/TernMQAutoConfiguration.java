@@ -60,6 +60,11 @@ public final class TernMQAutoConfiguration {
     }
 
     @Bean
+    static DurationBinding ternDurationBinding() {
+        return new DurationBinding();
+    }
+
+    @Bean
     @Primary
     @Conditional(DefaultQueueCondition.class)
     @ConditionalOnMissingBean

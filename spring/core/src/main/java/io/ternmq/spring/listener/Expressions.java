@@ -1,5 +1,6 @@
 package io.ternmq.spring.listener;
 
+import io.ternmq.admin.text.DurationText;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,8 +77,14 @@ final class Expressions {
         return read(name, attribute, "a number", Double::valueOf);
     }
 
+    /** Reads TernMQ's notation or Spring's. These are leases and retry delays, so M means minutes, as in Spring. */
     Optional<Duration> duration(String name, String attribute) {
-        return read(name, attribute, "a duration, such as 10s or 5m", DurationFormatterUtils::detectAndParse);
+        return read(
+                name,
+                attribute,
+                "a duration, such as 10s or 5m",
+                text -> DurationText.parse(text, Duration.ZERO)
+                        .orElseGet(() -> DurationFormatterUtils.detectAndParse(text)));
     }
 
     Optional<Boolean> flag(String name, String attribute) {

@@ -19,11 +19,11 @@ class SettingCommandsTest {
                 assertThat(tern.run("settings", "set", "log.retention-time", "7 days", connect, "--timeout=60"))
                         .as(tern::err)
                         .isZero();
-                assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7 days (live)");
+                assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7d (live)");
 
                 assertThat(tern.run("settings", "list", "--live", connect)).isZero();
                 assertThat(tern.out())
-                        .containsPattern("log.retention-time +7 days +live")
+                        .containsPattern("log.retention-time +7d +live")
                         .doesNotContain("broker.port");
 
                 assertThat(tern.run("settings", "set", "connection.count-max", "0", connect))

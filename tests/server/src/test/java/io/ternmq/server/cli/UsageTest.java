@@ -85,7 +85,7 @@ class UsageTest {
                 "pub orders --body x --delay-level 19  | --delay-level: '19' (expected: a number, 0..18)",
                 "pub orders --body x --delay 5s --delay-level 1 | --delay, --at and --delay-level together",
                 "pub orders --body x --delay 5x        | --delay: '5x' (expected: a duration, 1ms..3650d; units: ms,"
-                        + " s, m, h, d)",
+                        + " s, m, h, d, w, mo, y)",
                 "pub orders --body x --at 2001-01-01   | --at: '2001-01-01' would be",
                 "pub orders --size 5MiB                | --size: '5MiB' (expected: a size, 1B..4MiB; units: B, KiB,",
                 "topic list --timeout 2h               | --timeout: '2h' (expected: a duration, 100ms..1h",

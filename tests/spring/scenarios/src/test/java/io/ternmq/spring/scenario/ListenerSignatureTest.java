@@ -11,6 +11,7 @@ import io.ternmq.spring.TernDeadLetterHandler;
 import io.ternmq.spring.TernListener;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
+import io.ternmq.spring.boot.TernMQProperties;
 import io.ternmq.spring.boot.json.JsonAutoConfiguration;
 import io.ternmq.spring.listener.TernListenerContainer;
 import io.ternmq.spring.listener.TernListenerRegistry;
@@ -363,5 +364,18 @@ class ListenerSignatureTest {
                 .withPropertyValues("ternmq.address=mem:", "ternmq.consumer.group=g")
                 .withUserConfiguration(listener)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining(expected));
+    }
+
+    @Test
+    void durationPropertiesAreReadInBothNotations() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(TernMQAutoConfiguration.class))
+                .withPropertyValues(
+                        "ternmq.address=mem:", "ternmq.consumer.close-timeout=1m 30s", "ternmq.health.lag-age=5M")
+                .run(context -> {
+                    TernMQProperties properties = context.getBean(TernMQProperties.class);
+                    assertThat(properties.consumer().closeTimeout()).hasSeconds(90);
+                    assertThat(properties.health().lagAge()).hasMinutes(5);
+                });
     }
 }

@@ -1,0 +1,5 @@
+/** The notation of durations, sizes and times, which is the same in settings, commands, REST and Java. */
+@NullMarked
+package io.ternmq.admin.text;
+
+import org.jspecify.annotations.NullMarked;
