@@ -1,66 +1,49 @@
 package io.ternmq.s3;
 
+import io.ternmq.s3.S3Http.Response;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.agrona.concurrent.EpochClock;
 
-/** The four requests that backups need. Retries temporary failures, and follows no redirect. Not thread-safe. */
+/** The requests that backups need. Not thread-safe. */
 final class S3Client {
-    private static final int TRIES_MAX = 4;
     private static final int PAGE_SIZE = 1_000;
-    private static final long FIRST_RETRY_MS = 250;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final int TEXT_BYTES_MAX = 4 * 1024 * 1024;
     private static final byte[] NO_BODY = {};
-    private static final Pattern ERROR = Pattern.compile("<(Code|Message)>([^<\\p{Cntrl}]{1,200})<");
+
+    /** The classes that cannot be read without a restore, at Amazon S3, Aliyun OSS and Tencent COS. */
+    private static final Pattern ARCHIVE_CLASS = Pattern.compile("(?i)GLACIER|.*ARCHIVE");
 
     private final S3Address address;
     private final S3Signature signature;
     private final EpochClock clock;
 
     /** An object in a listing. The modification time comes from the storage server's clock. */
-    record Listed(String name, long bytes, Instant modified) {}
-
-    /**
-     * Holds the one HTTP client of the process, created on first use. It is shared because Java 17 cannot close an HTTP
-     * client.
-     */
-    private static final class Shared {
-        static final HttpClient HTTP = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
+    record Listed(String name, long bytes, Instant modified, String storageClass) {
+        boolean isInArchiveClass() {
+            return ARCHIVE_CLASS.matcher(storageClass).matches();
+        }
     }
 
-    private record Response(int status, ByteArrayOutputStream body) {}
-
-    S3Client(S3Address address, EpochClock clock) {
+    S3Client(S3Address address, S3Credentials.Source credentials, EpochClock clock) {
         this.address = address;
-        this.signature = new S3Signature(address);
+        this.signature = new S3Signature(address, credentials);
         this.clock = clock;
     }
 
@@ -69,17 +52,27 @@ final class S3Client {
     }
 
     byte[] get(String name, int bytesMax) throws IOException {
-        return request("GET", path(name), NO_BODY, 0, Math.max(bytesMax, TEXT_BYTES_MAX));
+        return request("GET", path(name), NO_BODY, 0, Math.max(bytesMax, TEXT_BYTES_MAX))
+                .body()
+                .toByteArray();
+    }
+
+    /** Returns whether Intelligent-Tiering has archived the object, which a listing does not show. */
+    boolean isInArchiveTier(String name) throws IOException {
+        return request("HEAD", path(name), NO_BODY, 0, TEXT_BYTES_MAX)
+                .headers()
+                .firstValue("x-amz-archive-status")
+                .isPresent();
     }
 
     /** Uploads an object. The server verifies the bytes against the hash in the request's signature. */
     void put(String name, byte[] bytes, int length) throws IOException {
-        byte[] unused = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
+        Response unused = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
     }
 
     void delete(String name) throws IOException {
         try {
-            byte[] unused = request("DELETE", path(name), NO_BODY, 0, TEXT_BYTES_MAX);
+            Response unused = request("DELETE", path(name), NO_BODY, 0, TEXT_BYTES_MAX);
         } catch (NoSuchFileException gone) {
             // some S3-compatible servers report a missing object, but Amazon S3 does not
         }
@@ -96,7 +89,11 @@ final class S3Client {
             String query = (token.isEmpty() ? "" : "continuation-token=" + S3Signature.encode(token) + "&")
                     + "delimiter=%2F&list-type=2&max-keys=" + pageSize + "&prefix="
                     + S3Signature.encode(address.prefix() + namePrefix);
-            String next = parse(request("GET", "?" + query, NO_BODY, 0, TEXT_BYTES_MAX), all);
+            String next = parse(
+                    request("GET", "?" + query, NO_BODY, 0, TEXT_BYTES_MAX)
+                            .body()
+                            .toByteArray(),
+                    all);
             if (!next.isEmpty() && next.equals(token)) {
                 throw new IOException(location() + ": the listing repeats a page");
             }
@@ -115,14 +112,17 @@ final class S3Client {
             while (xml.hasNext()) {
                 xml.next();
                 if (xml.isStartElement()
-                        && xml.getLocalName().matches("Key|Size|LastModified|IsTruncated|NextContinuationToken")) {
+                        && xml.getLocalName()
+                                .matches("Key|Size|LastModified|StorageClass|IsTruncated|NextContinuationToken")) {
                     fields.put(xml.getLocalName(), xml.getElementText());
                 } else if (xml.isEndElement() && xml.getLocalName().equals("Contents")) {
                     all.add(new Listed(
                             fields.getOrDefault("Key", "")
                                     .substring(address.prefix().length()),
                             Long.parseLong(fields.getOrDefault("Size", "")),
-                            Instant.parse(fields.getOrDefault("LastModified", ""))));
+                            Instant.parse(fields.getOrDefault("LastModified", "")),
+                            fields.getOrDefault("StorageClass", "")));
+                    fields.remove("StorageClass");
                 }
             }
         } catch (XMLStreamException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
@@ -140,66 +140,35 @@ final class S3Client {
         return "/" + S3Signature.encode(address.prefix() + name).replace("%2F", "/");
     }
 
-    private byte[] request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
-        URI uri = URI.create(address.origin() + "/" + address.bucket() + rest);
+    private Response request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
+        URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
-        String problem = "";
-        try {
-            for (int tries = 0; tries < TRIES_MAX; tries++) {
-                TimeUnit.MILLISECONDS.sleep(tries == 0 ? 0 : FIRST_RETRY_MS << (2 * (tries - 1)));
-                HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
-                signature.headers(method, uri, bodyHash, clock.time()).forEach(request::header);
-                try {
-                    Response response = send(request.build(), bytesMax);
-                    if (response.status / 100 == 2) {
-                        return response.body.toByteArray();
-                    }
-                    problem = describe(response);
-                    if (problem.contains("NoSuchKey")) {
-                        throw new NoSuchFileException(uri.getPath());
-                    }
-                    if (response.status < 500 && response.status != 429 && !problem.contains("RequestTimeout")) {
-                        break;
-                    }
-                } catch (ExecutionException e) {
-                    problem = String.valueOf(e.getCause());
-                } catch (TimeoutException e) {
-                    problem = "no response within " + REQUEST_TIMEOUT.toSeconds() + " s";
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+        // A bucket with Object Lock rejects an upload without this header.
+        Map<String, String> checksum = method.equals("PUT")
+                ? Map.of("content-md5", Base64.getEncoder().encodeToString(S3Signature.digest("MD5", body, length)))
+                : Map.of();
+        S3Http.Attempt signed = () -> {
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
+            signature.headers(method, uri, bodyHash, checksum, clock.time()).forEach(request::header);
+            return request.build();
+        };
+        Response response = S3Http.send(location() + ": " + method, signed, bytesMax, REQUEST_TIMEOUT);
+        if (response.isSuccess()) {
+            return response;
         }
-        throw new IOException(location() + ": " + method + " failed: " + problem);
-    }
-
-    private static Response send(HttpRequest request, int bytesMax)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        var body = new ByteArrayOutputStream();
-        var response = Shared.HTTP.sendAsync(
-                request,
-                HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(bytes -> {
-                    if (bytes.length > bytesMax - body.size()) {
-                        throw new IllegalStateException("a response of more than " + bytesMax + " bytes");
-                    }
-                    body.writeBytes(bytes);
-                })));
-        try {
-            return new Response(
-                    response.get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode(), body);
-        } finally {
-            response.cancel(true);
+        String problem = response.describe();
+        if (problem.contains("NoSuchKey")) {
+            throw new NoSuchFileException(uri.getPath());
         }
-    }
-
-    private static String describe(Response response) {
-        return "HTTP " + response.status
-                + ERROR.matcher(response.body.toString(StandardCharsets.UTF_8))
-                        .results()
-                        .limit(2)
-                        .map(part -> ", " + part.group(2))
-                        .collect(Collectors.joining());
+        if (problem.contains("InvalidObjectState")) {
+            throw new IOException(uri.getPath() + " is archived; restore the bucket's archived objects with its"
+                    + " provider's tools, and try again");
+        }
+        boolean needsVirtualHost = problem.matches(".*(SecondLevel|PathStyle)DomainForbidden.*");
+        throw new IOException(location() + ": " + method + " failed: " + problem
+                + (needsVirtualHost
+                        ? "; write the destination as s3+https://BUCKET.HOST/PREFIX?addressing=virtual"
+                        : ""));
     }
 }

@@ -5,16 +5,18 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens {@code s3+https://HOST[:PORT]/BUCKET[/PREFIX]}, or {@code s3+http}. The host is always given; no default is
- * assumed and no other service is asked for credentials.
+ * Opens {@code s3+https://HOST[:PORT]/BUCKET[/PREFIX]}, or {@code s3+http}. Only hosts that the URL names are
+ * contacted, also for credentials.
  */
 public final class S3Provider implements BackupStore.Provider {
     public S3Provider() {}
 
     @Override
     public @Nullable BackupStore open(String destination, EpochClock clock) {
-        return destination.startsWith("s3")
-                ? new S3Store(new S3Client(S3Address.parse(destination), clock), clock)
-                : null;
+        if (!destination.startsWith("s3")) {
+            return null;
+        }
+        S3Address address = S3Address.parse(destination);
+        return new S3Store(new S3Client(address, S3Credentials.source(address, System.getenv(), clock), clock), clock);
     }
 }

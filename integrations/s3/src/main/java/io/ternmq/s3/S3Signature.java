@@ -4,16 +4,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,31 +19,33 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** AWS Signature Version 4. */
 final class S3Signature {
-    private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
-    private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
-    private static final String TOKEN = "AWS_SESSION_TOKEN";
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final S3Address address;
+    private final S3Credentials.Source source;
 
-    S3Signature(S3Address address) {
+    S3Signature(S3Address address, S3Credentials.Source source) {
         this.address = address;
+        this.source = source;
     }
 
     /**
-     * Returns the headers to add to a request. Credentials are read each time, so that they can be rotated.
+     * Returns the headers to add to a request.
      *
      * @param uri with its path and sorted query encoded by {@link #encode}
+     * @param others more headers to sign and return, with names in lower case
      */
-    Map<String, String> headers(String method, URI uri, String bodyHash, long nowMs) throws IOException {
-        Map<String, String> credentials = credentials();
+    Map<String, String> headers(String method, URI uri, String bodyHash, Map<String, String> others, long nowMs)
+            throws IOException {
+        S3Credentials credentials = source.get();
         String time = TIME.format(Instant.ofEpochMilli(nowMs));
         Map<String, String> headers =
                 new TreeMap<>(Map.of("host", address.host(), "x-amz-content-sha256", bodyHash, "x-amz-date", time));
-        if (!credentials.getOrDefault(TOKEN, "").isEmpty()) {
-            headers.put("x-amz-security-token", credentials.get(TOKEN));
+        headers.putAll(others);
+        if (!credentials.token().isEmpty()) {
+            headers.put("x-amz-security-token", credentials.token());
         }
         String names = String.join(";", headers.keySet());
         StringBuilder request = new StringBuilder(
@@ -55,7 +53,7 @@ final class S3Signature {
         headers.forEach((name, value) -> request.append(name + ":" + value + "\n"));
         byte[] canonical = utf8(request + "\n" + names + "\n" + bodyHash);
         String scope = time.substring(0, time.indexOf('T')) + "/" + address.region() + "/s3/aws4_request";
-        byte[] key = utf8("AWS4" + credentials.get(SECRET_KEY));
+        byte[] key = utf8("AWS4" + credentials.secretKey());
         for (String part : scope.split("/", -1)) {
             key = hmac(key, part);
         }
@@ -63,36 +61,9 @@ final class S3Signature {
         headers.remove("host");
         headers.put(
                 "Authorization",
-                ALGORITHM + " Credential=" + credentials.get(ACCESS_KEY) + "/" + scope + ", SignedHeaders=" + names
+                ALGORITHM + " Credential=" + credentials.accessKey() + "/" + scope + ", SignedHeaders=" + names
                         + ", Signature=" + HexFormat.of().formatHex(signature));
         return headers;
-    }
-
-    private Map<String, String> credentials() throws IOException {
-        Path file = address.credentialsFile();
-        Map<String, String> values = file == null ? System.getenv() : new HashMap<>();
-        if (file != null) {
-            if (!Files.isReadable(file)) {
-                throw new IOException("credentials: " + file + " (expected: a readable file)");
-            }
-            for (String line : Files.readAllLines(file)) {
-                String[] pair = line.split("=", 2);
-                values.put(pair[0].strip().toUpperCase(Locale.ROOT), pair[pair.length - 1].strip());
-            }
-        }
-        if (values.getOrDefault(ACCESS_KEY, "").isEmpty()
-                || values.getOrDefault(SECRET_KEY, "").isEmpty()) {
-            throw new IOException("credentials: missing (expected: " + ACCESS_KEY + " and " + SECRET_KEY + " in "
-                    + (file == null ? "the environment, or in the file that ?credentials=FILE names" : file) + ")");
-        }
-        for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN)) {
-            // Reject invalid characters here. The HTTP client's own error would quote the credentials, and errors are
-            // logged and shown in the status.
-            if (!values.getOrDefault(name, "").matches("\\p{Print}*")) {
-                throw new IOException("credentials: " + name + " (expected: printable ASCII, without a line break)");
-            }
-        }
-        return values;
     }
 
     static String encode(String text) {
@@ -103,12 +74,16 @@ final class S3Signature {
     }
 
     static String hash(byte[] bytes, int length) {
+        return HexFormat.of().formatHex(digest("SHA-256", bytes, length));
+    }
+
+    static byte[] digest(String algorithm, byte[] bytes, int length) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            MessageDigest digest = MessageDigest.getInstance(algorithm);
             digest.update(bytes, 0, length);
-            return HexFormat.of().formatHex(digest.digest());
+            return digest.digest();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("every JDK has " + algorithm, e);
         }
     }
 

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.EpochClock;
@@ -30,6 +32,10 @@ final class S3Store implements BackupStore {
 
     private static final Duration STALE = Duration.ofMinutes(15);
 
+    /** Intelligent-Tiering archives no object that is younger. */
+    private static final Duration TIERING_AGE_MIN = Duration.ofDays(90);
+
+    private final Set<String> checkedReadable = new HashSet<>();
     private final S3Client client;
     private final EpochClock clock;
     private @Nullable String lock;
@@ -63,12 +69,16 @@ final class S3Store implements BackupStore {
 
     private void requireOnlyWriter(String own) throws IOException {
         List<Listed> locks = client.list(LOCK);
-        Instant now = locks.stream()
+        Listed written = locks.stream()
                 .filter(listed -> listed.name().equals(own))
                 .findFirst()
                 .orElseThrow(() -> new IOException(
-                        location() + ": a new object is not listed (expected: a strongly consistent server)"))
-                .modified();
+                        location() + ": a new object is not listed (expected: a strongly consistent server)"));
+        if (written.isInArchiveClass()) {
+            throw new IOException(location() + " archives new objects (storage class " + written.storageClass()
+                    + "), so backups could not be read; use a bucket with another storage class");
+        }
+        Instant now = written.modified();
         for (Listed other : locks) {
             if (!other.name().equals(own) && LOCK_NAME.matcher(other.name()).matches()) {
                 if (other.modified().plus(STALE).isAfter(now)) {
@@ -83,6 +93,7 @@ final class S3Store implements BackupStore {
 
     private void unlock(String own) {
         lock = null;
+        checkedReadable.clear();
         try {
             client.delete(own);
         } catch (IOException unreachable) {
@@ -102,12 +113,32 @@ final class S3Store implements BackupStore {
         renewedMs = nowMs;
     }
 
+    /**
+     * Hides the size of an archived object from a writer, so that the new backup does not rely on it. Readers see the
+     * size, because the object may have been restored for a few days.
+     */
     @Override
     public Map<String, Long> list(String prefix) throws IOException {
         renew();
         Map<String, Long> sizes = new HashMap<>();
-        client.list(prefix).forEach(listed -> sizes.put(listed.name(), listed.bytes()));
+        for (Listed listed : client.list(prefix)) {
+            sizes.put(listed.name(), lock != null && isArchived(listed) ? -1 : listed.bytes());
+        }
         return sizes;
+    }
+
+    private boolean isArchived(Listed listed) throws IOException {
+        boolean mayBeTiered = listed.storageClass().equals("INTELLIGENT_TIERING")
+                && listed.modified().plus(TIERING_AGE_MIN).toEpochMilli() <= clock.time();
+        if (!mayBeTiered || checkedReadable.contains(listed.name())) {
+            return listed.isInArchiveClass();
+        }
+        renew();
+        if (client.isInArchiveTier(listed.name())) {
+            return true;
+        }
+        checkedReadable.add(listed.name());
+        return false;
     }
 
     @Override

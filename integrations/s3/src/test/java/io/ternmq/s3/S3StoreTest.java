@@ -23,6 +23,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.EpochClock;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("try") // locks are only held
 class S3StoreTest {
     private static final EpochClock CLOCK = System::currentTimeMillis;
+    private static final S3Credentials KEYS = new S3Credentials("tester", "se/cr+et", "");
 
     @TempDir
     private static Path folder;
@@ -50,13 +52,13 @@ class S3StoreTest {
                 folder.resolve("keys"), "[default]\naws_access_key_id = tester\naws_secret_access_key = se/cr+et\n");
         Files.writeString(folder.resolve("wrong"), "AWS_ACCESS_KEY_ID=tester\nAWS_SECRET_ACCESS_KEY=guess\n");
         URI bucket = URI.create(server.origin() + "/backups");
-        var signature = new S3Signature(S3Address.parse(destination("", "keys")));
+        var signature = new S3Signature(S3Address.parse(destination("", "keys")), () -> KEYS);
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> {
             var create = HttpRequest.newBuilder(bucket).PUT(HttpRequest.BodyPublishers.noBody());
             signature
-                    .headers("PUT", bucket, S3Signature.hash(new byte[0], 0), CLOCK.time())
+                    .headers("PUT", bucket, S3Signature.hash(new byte[0], 0), Map.of(), CLOCK.time())
                     .forEach(create::header);
             http.send(create.build(), HttpResponse.BodyHandlers.discarding());
             store("ready").put("probe", new byte[1], 1);
@@ -71,12 +73,15 @@ class S3StoreTest {
         }
     }
 
-    @Test
-    void aQueueIsBackedUpIncrementallyPrunedVerifiedAndRestored() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "encrypted"})
+    void aQueueIsBackedUpIncrementallyPrunedVerifiedAndRestored(String kind) throws IOException {
+        Path key = Files.writeString(folder.resolve("backup.key"), "1".repeat(64));
+        String url = destination("site=a/" + kind, "keys") + (kind.equals("plain") ? "" : "&encryption-key=" + key);
         byte[] large = new byte[3 << 20];
         new Random(1).nextBytes(large);
-        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("old"))
-                .set("backup.destination", destination("site=a/tern", "keys"))
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("old-" + kind))
+                .set("backup.destination", url)
                 .set("backup.keep", "1")
                 .open()) {
             Producer producer = mq.producer().open();
@@ -88,17 +93,17 @@ class S3StoreTest {
             Backup second = mq.admin().backup();
 
             assertThat(second.copiedBytes()).isLessThan(100_000);
-            assertThat(second.destination()).isEqualTo("s3+" + server.origin() + "/backups/site=a/tern/");
+            assertThat(second.destination()).isEqualTo("s3+" + server.origin() + "/backups/site=a/" + kind + "/");
             assertThat(mq.admin().backups()).containsExactly(second);
         }
 
-        BackupStore store = store("site=a/tern");
+        BackupStore store = BackupStore.of(url, CLOCK);
         assertThat(new BackupCatalog(store).verify(null, bytes -> {}))
                 .allMatch(backup -> backup.problems().isEmpty());
         assertThat(store("site=a").list("")).isEmpty();
         Restore.of(store, null, Restore.EVERYTHING)
-                .into(folder.resolve("new"), new Restore.Options(new byte[0], 0, CLOCK, bytes -> {}));
-        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("new")).open()) {
+                .into(folder.resolve("new-" + kind), new Restore.Options(new byte[0], 0, CLOCK, bytes -> {}));
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("new-" + kind)).open()) {
             assertThat(mq.admin().topic("orders").orElseThrow().messages()).isEqualTo(5);
         }
     }
@@ -109,7 +114,7 @@ class S3StoreTest {
         for (int i = 0; i < 7; i++) {
             store.put("file-" + i, new byte[9], i);
         }
-        var client = new S3Client(S3Address.parse(destination("many", "keys")), CLOCK);
+        var client = new S3Client(S3Address.parse(destination("many", "keys")), () -> KEYS, CLOCK);
 
         assertThat(client.list("file", 2))
                 .extracting(S3Client.Listed::bytes)

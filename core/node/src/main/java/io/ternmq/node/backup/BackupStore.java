@@ -27,11 +27,16 @@ public interface BackupStore {
     }
 
     /**
-     * Returns the store of a directory or a URL, without accessing it.
+     * Returns the store of a directory or a URL, without accessing it. Either may have the parameter
+     * {@code encryption-key=FILE}.
      *
      * @throws IllegalArgumentException if the destination is invalid
      */
     static BackupStore of(String destination, EpochClock clock) {
+        return EncryptedStore.of(destination, plain -> ofPlain(plain, clock));
+    }
+
+    private static BackupStore ofPlain(String destination, EpochClock clock) {
         int schemeEnd = destination.indexOf("://");
         if (destination.isBlank()) {
             throw new IllegalArgumentException("destination: empty (expected: a directory or a bucket's URL)");
@@ -59,7 +64,7 @@ public interface BackupStore {
      */
     Closeable lock() throws IOException;
 
-    /** Returns the sizes of the files whose names begin with the prefix. */
+    /** Returns the sizes of the files whose names begin with the prefix; negative for one that is unusable. */
     Map<String, Long> list(String prefix) throws IOException;
 
     /** @throws NoSuchFileException if there is no such file */

@@ -1,0 +1,183 @@
+package io.ternmq.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.ternmq.node.backup.BackupStore;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every issuer here is a mock on the loopback address. */
+class S3CredentialsTest {
+    private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
+    private static final String PROFILES = """
+            [default]
+            aws_access_key_id = first
+            aws_secret_access_key = one
+            aws_session_token = token
+
+            [profile backup] # nightly
+            aws_access_key_id = second ; rotated in May
+            aws_secret_access_key = "two"
+            """;
+
+    @TempDir
+    Path folder;
+
+    private final AtomicLong nowMs = new AtomicLong();
+    private final AtomicInteger issued = new AtomicInteger();
+    private HttpServer issuer;
+
+    @BeforeEach
+    void start() throws IOException {
+        issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer.createContext("/latest", this::serveMetadata);
+        issuer.createContext("/", this::serveSts);
+        issuer.start();
+    }
+
+    @AfterEach
+    void stop() {
+        issuer.stop(0);
+    }
+
+    private Instant expiration() {
+        return Instant.ofEpochMilli(nowMs.get()).plus(Duration.ofHours(1));
+    }
+
+    private void serveMetadata(HttpExchange call) throws IOException {
+        String request = call.getRequestMethod() + " " + call.getRequestURI();
+        if (request.equals("PUT /latest/api/token")
+                && call.getRequestHeaders().containsKey("X-aws-ec2-metadata-token-ttl-seconds")) {
+            MockBucket.respond(call, 200, "session");
+        } else if (!"session".equals(call.getRequestHeaders().getFirst("X-aws-ec2-metadata-token"))) {
+            MockBucket.respond(call, 401, "");
+        } else if (request.equals("GET " + ROLES)) {
+            MockBucket.respond(call, 200, "backup\n");
+        } else {
+            MockBucket.respond(call, request.equals("GET " + ROLES + "backup") ? 200 : 404, """
+                    {"Code": "Success", "AccessKeyId": "key-%d", "SecretAccessKey": "s", "Token": "a\\/b",
+                     "Expiration": "%s"}""".formatted(
+                            issued.incrementAndGet(), expiration()));
+        }
+    }
+
+    private void serveSts(HttpExchange call) throws IOException {
+        String form = new String(call.getRequestBody().readAllBytes(), UTF_8);
+        String start = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=arn%3Arole%2Fbackup"
+                + "&RoleSessionName=ternmq&WebIdentityToken=valid-";
+        if (!form.startsWith(start)) {
+            MockBucket.respond(call, 400, "<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error>");
+            return;
+        }
+        MockBucket.respond(call, 200, """
+                <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                <AccessKeyId>key-%s</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
+                <Expiration>%s</Expiration>
+                </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""".formatted(form.substring(start.length()), expiration()));
+    }
+
+    private String auth(String kind) {
+        return "auth=" + kind + "&auth-endpoint=http://127.0.0.1:"
+                + issuer.getAddress().getPort();
+    }
+
+    private S3Credentials.Source source(String query, Map<String, String> environment) {
+        return S3Credentials.source(S3Address.parse("s3+http://127.0.0.1:1/bucket?" + query), environment, nowMs::get);
+    }
+
+    @Test
+    void instanceCredentialsSignRequestsAndAreRenewedBeforeTheyExpire() throws IOException {
+        try (var bucket = new MockBucket()) {
+            BackupStore store = BackupStore.of(bucket.destination("&" + auth("instance")), nowMs::get);
+            for (int minutes : new int[] {0, 50, 57}) {
+                nowMs.set(Duration.ofMinutes(minutes).toMillis());
+                assertThat(store.list("")).isEmpty();
+            }
+
+            assertThat(bucket.requests)
+                    .allMatch(headers -> "a/b".equals(headers.getFirst("x-amz-security-token")))
+                    .map(headers -> headers.getFirst("Authorization").replaceAll(".*Credential=|/.*", ""))
+                    .containsExactly("key-1", "key-1", "key-2");
+        }
+    }
+
+    @Test
+    void aWebIdentityIsRenewedWithTheRotatedToken() throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "valid-1\n");
+        S3Credentials.Source source = source(
+                auth("web-identity"),
+                Map.of("AWS_ROLE_ARN", "arn:role/backup", "AWS_WEB_IDENTITY_TOKEN_FILE", token.toString()));
+        assertThat(source.get()).isEqualTo(new S3Credentials("key-1", "s", "t"));
+
+        Files.writeString(token, "hunter2");
+        nowMs.set(Duration.ofHours(1).toMillis());
+        assertThatThrownBy(source::get)
+                .hasMessageContaining("HTTP 400, InvalidIdentityToken")
+                .hasMessageNotContaining("hunter2");
+        Files.writeString(token, "valid-2");
+        assertThat(source.get().accessKey()).isEqualTo("key-2");
+    }
+
+    @Test
+    void noSourceFallsBackToAnother() {
+        Map<String, String> keys = Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b");
+
+        assertThatThrownBy(source(auth("web-identity"), keys)::get).hasMessageContaining("AWS_ROLE_ARN");
+        assertThatThrownBy(source("region=eu-1", Map.of())::get).hasMessageContaining("AWS_ACCESS_KEY_ID");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auth=instance", "auth=web-identity"})
+    void anIssuerHasNoDefaultAddress(String query) {
+        assertThatThrownBy(() -> S3Address.parse("s3+http://127.0.0.1:1/bucket?" + query))
+                .hasMessageContaining("no default address");
+    }
+
+    @Test
+    void profilesAreNeverMixed() throws IOException {
+        Path file = Files.writeString(folder.resolve("credentials"), PROFILES);
+        var backup = new S3Credentials("second", "two", "");
+
+        assertThat(source("credentials=" + file, Map.of()).get()).isEqualTo(new S3Credentials("first", "one", "token"));
+        assertThat(source("credentials=" + file, Map.of("AWS_PROFILE", "backup"))
+                        .get())
+                .isEqualTo(backup);
+        assertThat(source("profile=backup", Map.of("AWS_SHARED_CREDENTIALS_FILE", file.toString()))
+                        .get())
+                .isEqualTo(backup);
+        assertThatThrownBy(source("credentials=" + file + "&profile=shop", Map.of())::get)
+                .hasMessageContaining("one of backup, default");
+    }
+
+    @Test
+    void theOnlyProfileNeedsNoName() throws IOException {
+        Path file = Files.writeString(folder.resolve("credentials"), PROFILES.substring(PROFILES.indexOf("[profile")));
+
+        assertThat(source("credentials=" + file, Map.of()).get().accessKey()).isEqualTo("second");
+    }
+
+    @Test
+    void twoValuesInOneProfileAreRejected() throws IOException {
+        Path file = Files.writeString(folder.resolve("credentials"), PROFILES + "aws_access_key_id = third\n");
+
+        assertThatThrownBy(source("credentials=" + file, Map.of())::get).hasMessageContaining("line 9");
+    }
+}
