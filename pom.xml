@@ -60,6 +60,7 @@
     <module>tests/spring/scenarios</module>
     <module>examples</module>
     <module>bench</module>
+    <module>tests/checker</module>
     <module>tests/summary</module>
   </modules>
 

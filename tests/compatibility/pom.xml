@@ -31,8 +31,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- A broker to test instead of our own server: the host:port of its name server. -->
     <ternmq.test.address></ternmq.test.address>
-    <!-- How often the crash test kills the server. -->
-    <ternmq.crash.rounds>2</ternmq.crash.rounds>
     <ternmq.cluster.rounds>1</ternmq.cluster.rounds>
   </properties>
 
@@ -110,7 +108,6 @@
             <ternmq.server.target>${project.basedir}/../../../server/target</ternmq.server.target>
             <ternmq.server.dist>${project.basedir}/../../../server/target/dist</ternmq.server.dist>
             <ternmq.test.address>${ternmq.test.address}</ternmq.test.address>
-            <ternmq.crash.rounds>${ternmq.crash.rounds}</ternmq.crash.rounds>
             <ternmq.cluster.rounds>${ternmq.cluster.rounds}</ternmq.cluster.rounds>
           </systemPropertyVariables>
           <properties>

@@ -58,7 +58,7 @@ public enum DatabaseKind {
      * @return a folder
      * @throws TestAbortedException when they are not on this machine; on one that does continuous integration the test fails instead
      */
-    Path programs() {
+    public Path programs() {
         return folder().orElseThrow(() -> {
             String missing = this + " is not on this machine (expected: " + origin + ")";
             boolean isNeeded = "true".equals(System.getenv(CI)) && this != MYSQL;

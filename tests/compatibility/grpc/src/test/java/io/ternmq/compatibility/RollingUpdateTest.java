@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Restarts every node in turn while official clients send and consume; no send may fail. With
+ * Restarts every node in turn while official clients send; no send may fail. With
  * {@code -Dternmq.server.before=DISTRIBUTION} the cluster starts on that version, so the restart is an upgrade.
  */
 @Isolated
@@ -51,7 +51,7 @@ class RollingUpdateTest {
                 System.out.println("Node restarted; longest time without an acknowledgement: " + users.report());
             }
         }
-        users.check().forEach(System.out::println);
+        users.senders().forEach(SteadySender::close);
         for (SteadySender sender : users.senders()) {
             assertThat(sender.refusedCount())
                     .as(sender.name() + " gave up: " + sender.lastProblem())

@@ -32,12 +32,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A server is killed while producers send, again and again, on the same data. What it acknowledged must be there: once, at the
- * queue and offset that it named, without holes. {@code -Dternmq.crash.rounds} says how often, {@code -Dternmq.crash.seed} replays
+ * queue and offset that it named, without holes. {@code -Dternmq.crash.seed} replays
  * the moments of the kills as well as moments can be replayed.
  */
 @SuppressWarnings("deprecation") // the plain pull consumer says exactly which offsets there are
 class CrashTest {
-    private static final int ROUNDS = Integer.getInteger("ternmq.crash.rounds", 2);
+    private static final int ROUNDS = 2;
     private static final int SENDERS = 4;
     private static final int QUEUES = 3;
     private static final int BATCH_SIZE = 5;

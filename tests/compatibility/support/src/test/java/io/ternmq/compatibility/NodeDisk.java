@@ -2,30 +2,17 @@ package io.ternmq.compatibility;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
-/**
- * A small disk of its own in the place of a folder. It can be filled up, slowed down and stopped, and can lose what was not forced. Needs Linux,
- * root, {@code mkfs.ext4} and, to lose something, {@code xfs_io} (Debian's xfsprogs).
- */
+/** A small disk in the place of a folder. It can be filled up and stopped. Needs Linux, root and {@code mkfs.ext4}. */
 final class NodeDisk implements AutoCloseable {
     private static final int CHUNK_BYTES = 1024 * 1024;
     private static final int LAST_BYTES = 4 * 1024;
-    /** A slow disk stands still for so long, then works for a moment. */
-    private static final long SLOW_MS = 100;
-
-    private static final long QUICK_MS = 5;
-
     private final Path folder;
     private final Path image;
     private final Path filler;
-    private Optional<Thread> brake = Optional.empty();
-    private volatile boolean isSlow;
     private boolean hangs;
 
     private NodeDisk(Path folder, Path image) {
@@ -76,59 +63,16 @@ final class NodeDisk implements AutoCloseable {
         hangs = true;
     }
 
-    /** Each write and each force takes longer, until {@link #goOn}. */
-    void slowDown() {
-        isSlow = true;
-        var thread = new Thread(this::slow, "slow disk");
-        thread.start();
-        brake = Optional.of(thread);
-    }
-
-    private void slow() {
-        try {
-            while (isSlow) {
-                hang();
-                TimeUnit.MILLISECONDS.sleep(SLOW_MS);
-                thaw();
-                TimeUnit.MILLISECONDS.sleep(QUICK_MS);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void thaw() throws IOException {
         run("fsfreeze", "--unfreeze", folder.toString());
         hangs = false;
     }
 
-    /** Ends what {@link #hang} or {@link #slowDown} began. */
+    /** Ends what {@link #hang} began. */
     void goOn() throws IOException {
-        isSlow = false;
-        if (brake.isPresent()) {
-            try {
-                brake.get().join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            brake = Optional.empty();
-        }
         if (hangs) {
             thaw();
         }
-    }
-
-    /** From now on nothing reaches the disk any more, also of what was written and not forced. */
-    void cutPower() throws IOException {
-        run("xfs_io", "-x", "-c", "shutdown", folder.toString());
-    }
-
-    /** The power is back. Nobody may have used the disk since {@link #cutPower} any more. */
-    void mountAgain() throws IOException {
-        run("umount", folder.toString());
-        mount();
     }
 
     private static void run(String... command) throws IOException {

@@ -16,20 +16,6 @@ import java.util.stream.IntStream;
  * dropped. Needs Linux, root, {@code ip} and {@code nft}.
  */
 final class NodeNetwork implements AutoCloseable {
-    /** What no longer arrives. */
-    enum Cut {
-        /** What the node sends to other nodes. Clients reach it. */
-        TO_NODES,
-        /** What other nodes send to it. Clients reach it. */
-        FROM_NODES,
-        /** Both. Clients reach it. */
-        BETWEEN_NODES,
-        /** Everything. */
-        ALL,
-        /** A third of what it sends. */
-        A_THIRD
-    }
-
     private static final int FIRST_HOST = 11;
     private static final int SECONDS_MAX = 30;
 
@@ -50,7 +36,7 @@ final class NodeNetwork implements AutoCloseable {
         return open(count, true);
     }
 
-    /** @param cuts whether {@link #cut} is needed, and so {@code nft} */
+    /** @param cuts whether {@link #isolate} is needed, and so {@code nft} */
     static Optional<NodeNetwork> open(int count, boolean cuts) {
         var network = new NodeNetwork(count);
         try {
@@ -91,7 +77,8 @@ final class NodeNetwork implements AutoCloseable {
         return List.of("nsenter", "--net=/run/netns/" + name + node);
     }
 
-    void cut(int node, Cut cut) {
+    /** Drops all packets between the node and the other nodes. Clients still reach it. */
+    void isolate(int node) {
         String others = IntStream.range(0, count)
                 .filter(other -> other != node)
                 .mapToObj(this::host)
@@ -100,19 +87,8 @@ final class NodeNetwork implements AutoCloseable {
             inside(node, "nft", "add", "table", "inet", "cut");
             inside(node, "nft", "add chain inet cut out { type filter hook output priority 0; }");
             inside(node, "nft", "add chain inet cut in { type filter hook input priority 0; }");
-            switch (cut) {
-                case TO_NODES -> drop(node, "out ip daddr " + others);
-                case FROM_NODES -> drop(node, "in ip saddr " + others);
-                case BETWEEN_NODES -> {
-                    drop(node, "out ip daddr " + others);
-                    drop(node, "in ip saddr " + others);
-                }
-                case ALL -> {
-                    drop(node, "out oifname eth0");
-                    drop(node, "in iifname eth0");
-                }
-                case A_THIRD -> drop(node, "out ip daddr " + others + " numgen random mod 3 < 1");
-            }
+            drop(node, "out ip daddr " + others);
+            drop(node, "in ip saddr " + others);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -129,14 +105,6 @@ final class NodeNetwork implements AutoCloseable {
 
     private void drop(int node, String what) throws IOException {
         inside(node, "nft", "add rule inet cut " + what + " drop");
-    }
-
-    void heal(int node) {
-        try {
-            inside(node, "nft", "delete", "table", "inet", "cut");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private void inside(int node, String... command) throws IOException {

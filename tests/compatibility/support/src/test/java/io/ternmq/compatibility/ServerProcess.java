@@ -272,16 +272,6 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** All of them lose their power at the same moment, and with it what was not forced. They must have disks of their own. */
-    static void losePower(List<ServerProcess> servers) throws IOException {
-        servers.forEach(ServerProcess::freeze);
-        for (ServerProcess server : servers) {
-            server.disk().cutPower();
-            server.kill();
-            server.disk().mountAgain();
-        }
-    }
-
     /** Where its data is, if that is a disk of its own. */
     NodeDisk disk() {
         return disk.orElseThrow();

@@ -1,0 +1,71 @@
+package io.ternmq.checker;
+
+import io.ternmq.checker.fault.Setup;
+import io.ternmq.checker.target.Applications;
+import io.ternmq.checker.target.DatabaseTarget;
+import io.ternmq.checker.target.FileTarget;
+import io.ternmq.checker.target.ServerTarget;
+import io.ternmq.checker.target.ServerTarget.Layout;
+import io.ternmq.checker.target.Target;
+import io.ternmq.checker.target.Testbed;
+import io.ternmq.checker.target.Version;
+import io.ternmq.checker.workload.Protocol;
+import io.ternmq.jdbc.server.DatabaseKind;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/** The targets that a run can name. */
+enum Deployment {
+    /** Three nodes and one shard. */
+    CLUSTER(Setup.CLUSTER),
+    /** Three nodes and three shards. */
+    SHARDS(Setup.CLUSTER),
+    /** Four nodes, three shards and three replicas. */
+    SPREAD(Setup.CLUSTER),
+    /** A standalone server with one or two shards. */
+    SERVER(Setup.SERVER),
+    FILE(Setup.FILE),
+    POSTGRESQL(Setup.DATABASE),
+    MYSQL(Setup.DATABASE),
+    MARIADB(Setup.DATABASE);
+
+    final Setup setup;
+
+    Deployment(Setup setup) {
+        this.setup = setup;
+    }
+
+    Optional<DatabaseKind> database() {
+        return setup == Setup.DATABASE ? Optional.of(DatabaseKind.valueOf(name())) : Optional.empty();
+    }
+
+    Set<Protocol> protocols() {
+        return switch (setup) {
+            case CLUSTER, SERVER -> EnumSet.allOf(Protocol.class);
+            case FILE -> EnumSet.of(Protocol.JAVA);
+            case DATABASE -> EnumSet.of(Protocol.JAVA, Protocol.HTTP);
+        };
+    }
+
+    /**
+     * @param first the version that stores the messages at first
+     * @param current the version under test
+     */
+    Target create(Testbed testbed, Applications applications, Version first, Version current, Random random) {
+        if (setup == Setup.FILE) {
+            return new FileTarget(applications, first);
+        }
+        if (setup == Setup.DATABASE) {
+            return new DatabaseTarget(testbed, applications, database().orElseThrow(), first);
+        }
+        Layout layout = switch (this) {
+            case CLUSTER -> new Layout(3, 1, 0);
+            case SHARDS -> new Layout(3, 3, 0);
+            case SPREAD -> new Layout(4, 3, 3);
+            default -> new Layout(1, 1 + random.nextInt(2), 0);
+        };
+        return new ServerTarget(testbed, applications, layout, first, current, random);
+    }
+}

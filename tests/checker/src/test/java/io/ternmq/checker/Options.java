@@ -1,0 +1,65 @@
+package io.ternmq.checker;
+
+import io.ternmq.checker.fault.Fault;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The options of {@code bench/check}. */
+final class Options {
+    private static final List<String> NAMES =
+            List.of("--target", "--seed", "--rounds", "--faults", "--minutes", "--parallel");
+
+    private final Map<String, String> values = new HashMap<>();
+
+    Options(List<String> words) {
+        for (int i = 0; i < words.size(); i += 2) {
+            if (!NAMES.contains(words.get(i)) || i + 1 == words.size()) {
+                throw new IllegalArgumentException(words.get(i) + " (expected: one of " + NAMES + ", with a value)");
+            }
+            values.put(words.get(i), words.get(i + 1));
+        }
+    }
+
+    Optional<Long> number(String name) {
+        String text = values.get(name);
+        if (text != null && !text.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(name + ": " + text + " (expected: a number from 1)");
+        }
+        return Optional.ofNullable(text).map(Long::valueOf);
+    }
+
+    /** Returns the chosen targets to which one of the chosen faults applies. */
+    List<Deployment> targets() {
+        List<Deployment> chosen = constants("--target", Deployment.values());
+        List<Fault> faults = constants("--faults", Fault.values());
+        List<Deployment> targets = (chosen.isEmpty() ? Stream.of(Deployment.values()) : chosen.stream())
+                .filter(target -> faults.isEmpty() || faults.stream().anyMatch(fault -> fault.appliesTo(target.setup)))
+                .toList();
+        if (targets.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--faults: " + values.get("--faults") + " (expected: a fault that applies to the target)");
+        }
+        return targets;
+    }
+
+    Scenario scenario(Deployment target, long seed) {
+        return new Scenario(
+                target, seed, number("--rounds").orElse(8L).intValue(), constants("--faults", Fault.values()));
+    }
+
+    private <T extends Enum<T>> List<T> constants(String name, T[] all) {
+        List<String> known = Stream.of(all).map(Scenario::text).toList();
+        return Stream.ofNullable(values.get(name))
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(text -> {
+                    if (!known.contains(text)) {
+                        throw new IllegalArgumentException(name + ": " + text + " (expected: some of " + known + ")");
+                    }
+                    return all[known.indexOf(text)];
+                })
+                .toList();
+    }
+}

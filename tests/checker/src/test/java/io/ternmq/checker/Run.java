@@ -1,0 +1,204 @@
+package io.ternmq.checker;
+
+import io.ternmq.checker.fault.Injection;
+import io.ternmq.checker.fault.Schedule;
+import io.ternmq.checker.history.History;
+import io.ternmq.checker.history.HistoryReader;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import io.ternmq.checker.rule.Recovery;
+import io.ternmq.checker.rule.Rule;
+import io.ternmq.checker.rule.Violation;
+import io.ternmq.checker.target.Applications;
+import io.ternmq.checker.target.Target;
+import io.ternmq.checker.target.Testbed;
+import io.ternmq.checker.target.Version;
+import io.ternmq.checker.workload.Application;
+import io.ternmq.checker.workload.Phase;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** One scenario, in a process that {@link Sandbox} starts. It prints a report, and exits with 0 if all rules hold. */
+final class Run {
+    /** Longer than the rule allows, so that the report tells a slow recovery from none. */
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+    /** After a crash, a message can arrive a minute late. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(100);
+
+    private static final Duration QUIET_START = Duration.ofSeconds(8);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final Scenario scenario;
+    private final Path output;
+    private final Recorder recorder;
+    private final HistoryReader reader;
+    private final Testbed testbed;
+    private final Target target;
+    private final Version current = Sandbox.current();
+
+    private Run(Scenario scenario, Path scratch, Path output) throws IOException {
+        this.scenario = scenario;
+        this.output = output;
+        recorder = new Recorder(output, "run");
+        reader = new HistoryReader(output);
+        testbed = new Testbed(scratch, output, recorder);
+        Version first = scenario.upgrades() ? Sandbox.released().orElseThrow() : current;
+        var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
+        target =
+                scenario.target().create(testbed, new Applications(testbed, this::application), first, current, random);
+    }
+
+    /** The arguments are a scratch directory, the output directory, and the scenario. */
+    public static void main(String[] arguments) throws IOException {
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            System.exit(1);
+        });
+        var options = new Options(List.of(arguments).subList(2, arguments.length));
+        Scenario scenario = options.scenario(
+                options.targets().get(0), options.number("--seed").orElseThrow());
+        var report = new Report(scenario);
+        var run = new Run(scenario, Path.of(arguments[0]), Path.of(arguments[1]));
+        boolean passed = false;
+        try {
+            Map<Rule, List<Violation>> violations = run.play();
+            passed = violations.isEmpty();
+            report.print(run.reader.read(), violations);
+        } catch (RuntimeException e) {
+            History history = run.reader.read();
+            report.print(history, Rule.checkSafety(history));
+            e.printStackTrace();
+        }
+        System.exit(passed ? 0 : 1);
+    }
+
+    private List<String> application(int number, String address, List<String> hosts) {
+        var settings = new Application.Settings(
+                number,
+                output,
+                scenario.seed(),
+                address,
+                hosts,
+                scenario.target().protocols());
+        List<String> words = new ArrayList<>(List.of(Application.class.getName()));
+        words.addAll(settings.arguments());
+        return words;
+    }
+
+    private Map<Rule, List<Violation>> play() {
+        target.start();
+        awaitWorkloads();
+        for (Schedule.Round round : scenario.schedule().rounds()) {
+            inject(round);
+            Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
+            if (round.awaitsRecovery()) {
+                recovery.operation().detail(awaitRecovery());
+                recovery.complete(Outcome.OK);
+                target.compareReplicas();
+                Time.letPass(round.pause());
+            } else {
+                Time.letPass(round.pause());
+                recovery.complete(Outcome.UNKNOWN);
+            }
+            Map<Rule, List<Violation>> violations = Rule.checkSafety(reader.read());
+            if (!violations.isEmpty()) {
+                return violations;
+            }
+        }
+        return drain();
+    }
+
+    private void awaitWorkloads() {
+        int applications = Math.max(1, Math.min(2, target.clients().size()));
+        boolean unused = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> {
+            History history = reader.read();
+            return history.all(Type.STARTED).size() >= applications
+                    || !Rule.checkSafety(history).isEmpty();
+        });
+        if (reader.read().all(Type.STARTED).size() < applications) {
+            throw new IllegalStateException("the applications did not start; see their logs");
+        }
+        String last = awaitRecovery();
+        if (last.startsWith("never")) {
+            throw new IllegalStateException("the workloads did not start; " + last);
+        }
+        Time.letPass(QUIET_START);
+        target.compareReplicas();
+    }
+
+    private void inject(Schedule.Round round) {
+        CompletableFuture.allOf(round.entries().stream()
+                        .map(entry -> CompletableFuture.runAsync(
+                                () -> inject(entry),
+                                work -> new Thread(work, entry.fault().name()).start()))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    private void inject(Schedule.Entry entry) {
+        Time.letPass(entry.delay());
+        var injection = new Injection(testbed, target, current, entry);
+        Recorder.Call call = recorder.invoke(Operation.of("run", Type.FAULT).key(Scenario.text(entry.fault())));
+        entry.fault().inject(injection);
+        call.operation().detail(injection.description());
+        call.complete(Outcome.OK);
+    }
+
+    /** Returns what resumed last, for the report. */
+    private String awaitRecovery() {
+        long fromMicros = Time.nowMicros();
+        long deadlineMicros = fromMicros + Time.micros(RECOVERY_TIMEOUT);
+        Set<String> last = Set.of();
+        boolean isInSync = false;
+        while (Time.nowMicros() < deadlineMicros) {
+            if (!isInSync && target.isInSync()) {
+                isInSync = true;
+                recorder.record(Operation.of("run", Type.IN_SYNC));
+            }
+            Set<String> stalled = Recovery.stalled(reader.read(), fromMicros, Operation.NEVER);
+            if (stalled.isEmpty()) {
+                return "last to resume: " + last;
+            }
+            last = stalled;
+            Time.letPass(POLL_INTERVAL);
+        }
+        return "never resumed: " + last;
+    }
+
+    /** Stops the senders, and reads all topics until every message has arrived everywhere. */
+    private Map<Rule, List<Violation>> drain() {
+        Phase.DRAINING.begin(output);
+        Time.letPass(Duration.ofSeconds(3));
+        Phase.READING.begin(output);
+        long deadlineMicros = Time.nowMicros() + Time.micros(DRAIN_TIMEOUT);
+        while (true) {
+            long readMicros = Time.nowMicros();
+            boolean hasRead = Time.await(
+                    DRAIN_TIMEOUT,
+                    POLL_INTERVAL,
+                    () -> reader.read().stream(Type.ALL_READ).anyMatch(read -> read.startMicros() > readMicros));
+            if (!hasRead) {
+                throw new IllegalStateException("the topics cannot be read; see app1.log");
+            }
+            History history = reader.read();
+            Map<Rule, List<Violation>> violations = Rule.checkAll(history);
+            if (violations.isEmpty()) {
+                target.compareReplicas();
+                return Rule.checkSafety(reader.read());
+            }
+            if (Time.nowMicros() > deadlineMicros || !Rule.checkSafety(history).isEmpty()) {
+                return violations;
+            }
+        }
+    }
+}

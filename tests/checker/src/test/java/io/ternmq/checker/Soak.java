@@ -1,0 +1,105 @@
+package io.ternmq.checker;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The program behind {@code bench/check}: runs one seed on each target, or new seeds for some time. */
+final class Soak {
+    private final Options options;
+    private final List<Deployment> targets;
+    private final long firstSeed;
+    private final Optional<Duration> length;
+    private final long startNanos = System.nanoTime();
+    private int started;
+    private int failed;
+    private Duration checked = Duration.ZERO;
+
+    private Soak(Options options) {
+        this.options = options;
+        targets = options.targets();
+        firstSeed = options.number("--seed")
+                .orElseGet(() -> ThreadLocalRandom.current().nextLong(1, 1_000_000));
+        length = options.number("--minutes").map(Duration::ofMinutes);
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        Soak soak;
+        long parallel;
+        try {
+            var options = new Options(List.of(arguments));
+            parallel = options.number("--parallel").orElse(1L);
+            soak = new Soak(options);
+            soak.requirePrograms();
+        } catch (IllegalArgumentException e) {
+            System.err.println("bench/check: " + e.getMessage());
+            System.exit(2);
+            return;
+        }
+        Sandbox.prepare();
+        List<Thread> lanes = new ArrayList<>();
+        for (int i = 0; i < parallel; i++) {
+            lanes.add(new Thread(soak::runLane));
+        }
+        lanes.forEach(Thread::start);
+        for (Thread lane : lanes) {
+            lane.join();
+        }
+        System.exit(soak.summarize());
+    }
+
+    private void requirePrograms() {
+        for (Deployment target : targets) {
+            List<String> missing = Sandbox.missing(options.scenario(target, length.isPresent() ? 0 : firstSeed));
+            if (!missing.isEmpty()) {
+                throw new IllegalArgumentException("the target " + Scenario.text(target) + " needs " + missing);
+            }
+        }
+    }
+
+    private synchronized Optional<Scenario> next() {
+        boolean isOver = length.map(time -> System.nanoTime() - startNanos > time.toNanos())
+                .orElse(started == targets.size());
+        if (isOver) {
+            return Optional.empty();
+        }
+        int number = started++;
+        // Each target goes through consecutive seeds, and no two targets share one at first.
+        long seed =
+                length.isEmpty() ? firstSeed : firstSeed + number / targets.size() + number % targets.size() * 1_001L;
+        return Optional.of(options.scenario(targets.get(number % targets.size()), seed));
+    }
+
+    private void runLane() {
+        for (Optional<Scenario> next = next(); next.isPresent(); next = next()) {
+            long beginNanos = System.nanoTime();
+            Sandbox.Result result;
+            try {
+                result = Sandbox.run(next.get(), Path.of(System.getProperty("ternmq.output")));
+            } catch (IOException | InterruptedException e) {
+                result = new Sandbox.Result(false, e + "\n", Path.of(""));
+            }
+            record(result, Duration.ofNanos(System.nanoTime() - beginNanos));
+        }
+    }
+
+    private synchronized void record(Sandbox.Result result, Duration time) {
+        checked = checked.plus(time);
+        if (result.passed()) {
+            System.out.println("passed " + result.summary());
+        } else {
+            failed++;
+            System.out.println("FAILED " + result.report() + "Logs and history: " + result.directory());
+        }
+    }
+
+    private synchronized int summarize() {
+        System.out.println((started - failed) + " passed, " + failed + " failed, in runs of " + checked.toMinutes()
+                + " minutes in all");
+        return failed == 0 ? 0 : 1;
+    }
+}

@@ -1,0 +1,26 @@
+package io.ternmq.checker.client;
+
+import java.util.List;
+import java.util.Map;
+
+/** A client that can also administer topics and groups. */
+public interface AdminClient extends Client {
+    /** A message in a topic. */
+    record Stored(String body, String partition, long offset, long storedAtMs) {}
+
+    int PARTITIONS = 2;
+
+    void createTopic(String topic, Map<String, String> attributes) throws Exception;
+
+    void deleteTopic(String topic) throws Exception;
+
+    void purge(String topic) throws Exception;
+
+    /** Returns all messages, or throws. A topic that does not exist has none. */
+    List<Stored> read(String topic) throws Exception;
+
+    void setAttempts(String group, int attempts) throws Exception;
+
+    /** Returns 0 if the group does not exist. */
+    int attempts(String group) throws Exception;
+}

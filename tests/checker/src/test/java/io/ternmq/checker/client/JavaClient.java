@@ -1,0 +1,206 @@
+package io.ternmq.checker.client;
+
+import io.ternmq.ConsumerBuilder;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Lease;
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Partition;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
+import io.ternmq.Retry;
+import io.ternmq.RetryLaterException;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.Transaction;
+import io.ternmq.TransactionChecker;
+import io.ternmq.UnavailableException;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** TernMQ's Java API, on any engine. */
+public final class JavaClient implements AdminClient {
+    public static final Duration LEASE = Duration.ofSeconds(10);
+
+    private final TernMQ mq;
+    private final Transactions transactions;
+
+    public JavaClient(String address, Transactions transactions) {
+        this.transactions = transactions;
+        TernMQBuilder builder = TernMQ.at(address)
+                .transactions(
+                        "java-transactions",
+                        prepared -> transactions.check(prepared.text())
+                                ? TransactionChecker.Decision.COMMIT
+                                : TransactionChecker.Decision.ROLLBACK);
+        if (address.startsWith("file:")) {
+            builder.set("segment.size", "1MiB");
+        } else if (address.startsWith("jdbc:")) {
+            builder.set("beat", "2s");
+        }
+        mq = Loop.untilResult("open", builder::open);
+    }
+
+    public TernMQ api() {
+        return mq;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return EnumSet.allOf(Feature.class);
+    }
+
+    @Override
+    public Outcome outcomeOf(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof UnavailableException || cause instanceof InvalidRequestException
+                ? Outcome.FAILED
+                : Outcome.UNKNOWN;
+    }
+
+    @Override
+    public Receipt send(Outgoing message) {
+        return receipt(mq.send(message(message)));
+    }
+
+    @Override
+    public List<Receipt> sendBatch(List<Outgoing> messages) {
+        return mq.send(messages.stream().map(JavaClient::message).toList()).stream()
+                .map(JavaClient::receipt)
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Receipt> sendAsync(Outgoing message) {
+        return mq.sendAsync(message(message)).thenApply(JavaClient::receipt);
+    }
+
+    private static Message message(Outgoing outgoing) {
+        Message message = Message.to(outgoing.topic()).body(outgoing.body());
+        if (outgoing.id() != null) {
+            message = message.id(outgoing.id());
+        }
+        if (!outgoing.orderingKey().isEmpty()) {
+            message = message.orderingGroup(outgoing.orderingKey());
+        }
+        return outgoing.delay().isZero() ? message : message.delay(outgoing.delay());
+    }
+
+    private static Receipt receipt(SendReceipt receipt) {
+        return receipt.recallHandle()
+                .map(handle -> new Receipt("", -1, handle))
+                .orElseGet(() -> new Receipt(name(receipt.partition()), receipt.offset(), ""));
+    }
+
+    private static String name(Partition partition) {
+        return partition.broker() + "/" + partition.id();
+    }
+
+    @Override
+    public Outcome cancel(String topic, String handle) {
+        return switch (mq.recall(topic, handle)) {
+            case CANCELLED -> Outcome.OK;
+            case DELIVERED -> Outcome.FAILED;
+            case UNKNOWN -> Outcome.UNKNOWN;
+        };
+    }
+
+    @Override
+    public void transact(Outgoing message) {
+        try (Transaction transaction = mq.prepare(message(message))) {
+            switch (transactions.afterPrepare(message.body())) {
+                case COMMIT -> transaction.commit();
+                case ROLLBACK -> transaction.rollback();
+                case LEAVE_TO_CHECKER -> transaction.leaveToChecker();
+            }
+        }
+    }
+
+    @Override
+    public void subscribe(Subscriber subscriber) {
+        ConsumerBuilder consumer = consumer(subscriber)
+                .invisible(LEASE)
+                .retry(Retry.every(Subscriber.RETRY_DELAY).attempts(subscriber.attempts()));
+        (subscriber.isOrdered() ? consumer.ordered() : consumer).start();
+    }
+
+    public void broadcast(Subscriber subscriber, Path offsets) {
+        consumer(subscriber).broadcast().offsetsIn(offsets).start();
+    }
+
+    private ConsumerBuilder consumer(Subscriber subscriber) {
+        return mq.consumer(subscriber.group()).concurrency(2).on(subscriber.topic(), message -> {
+            if (subscriber.handle(delivery(message, Time.nowMicros())) != Outcome.OK) {
+                throw new RetryLaterException(Subscriber.RETRY_DELAY);
+            }
+        });
+    }
+
+    /** Consumes with a {@link Receiver}, whose leases last {@link #LEASE}. */
+    public void receive(Subscriber subscriber) {
+        Receiver receiver = mq.receiver(subscriber.group(), subscriber.topic()).open();
+        Loop.forever(subscriber.group(), () -> {
+            long requestedMicros = Time.nowMicros();
+            for (Lease lease : receiver.receive(32, LEASE, Duration.ofSeconds(1))) {
+                Subscriber.Delivery delivery = delivery(lease.message(), requestedMicros);
+                if (subscriber.handle(delivery) == Outcome.OK) {
+                    subscriber.acknowledge(delivery, lease::ack);
+                }
+            }
+        });
+    }
+
+    public static Subscriber.Delivery delivery(ReceivedMessage message, long requestedMicros) {
+        return new Subscriber.Delivery(message.text(), name(message.partition()), message.offset(), requestedMicros);
+    }
+
+    @Override
+    public void createTopic(String topic, Map<String, String> attributes) {
+        mq.admin().putTopic(topic, PARTITIONS, attributes);
+    }
+
+    @Override
+    public void deleteTopic(String topic) {
+        boolean unused = mq.admin().deleteTopic(topic);
+    }
+
+    @Override
+    public void purge(String topic) {
+        long unused = mq.admin().purgeTopic(topic);
+    }
+
+    @Override
+    public List<Stored> read(String topic) {
+        if (mq.admin().topic(topic).isEmpty()) {
+            return List.of();
+        }
+        try (Stream<ReceivedMessage> messages = mq.admin().messages(topic).browse(MessageSelection.ALL)) {
+            return messages.map(message -> new Stored(
+                            message.text(),
+                            name(message.partition()),
+                            message.offset(),
+                            message.storedAt().toEpochMilli()))
+                    .toList();
+        }
+    }
+
+    @Override
+    public void setAttempts(String group, int attempts) {
+        var unused = mq.admin().configureGroup(group, settings -> settings.attempts(attempts));
+    }
+
+    @Override
+    public int attempts(String group) {
+        return mq.admin().group(group).map(found -> found.settings().attempts()).orElse(0);
+    }
+}

@@ -1,0 +1,142 @@
+package io.ternmq.checker.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Time;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageExt;
+
+/** RocketMQ's classic Java client. It refreshes its routes and sends heartbeats more often than by default. */
+public final class RemotingClient implements Client {
+    private static final int PORT = 10_911;
+    private static final int REFRESH_MS = 2_000;
+
+    private final String addresses;
+    private final TransactionMQProducer producer = new TransactionMQProducer("remoting-transactions");
+
+    public RemotingClient(List<String> hosts, Transactions transactions) throws MQClientException {
+        addresses = hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(";"));
+        configure(producer);
+        producer.setTransactionListener(new TransactionListener() {
+            @Override
+            public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
+                return switch (transactions.afterPrepare((String) argument)) {
+                    case COMMIT -> LocalTransactionState.COMMIT_MESSAGE;
+                    case ROLLBACK -> LocalTransactionState.ROLLBACK_MESSAGE;
+                    case LEAVE_TO_CHECKER -> LocalTransactionState.UNKNOW;
+                };
+            }
+
+            @Override
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return transactions.check(new String(message.getBody(), UTF_8))
+                        ? LocalTransactionState.COMMIT_MESSAGE
+                        : LocalTransactionState.ROLLBACK_MESSAGE;
+            }
+        });
+        producer.start();
+    }
+
+    private void configure(ClientConfig client) {
+        client.setNamesrvAddr(addresses);
+        client.setInstanceName("checker");
+        client.setPollNameServerInterval(REFRESH_MS);
+        client.setHeartbeatBrokerInterval(REFRESH_MS);
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return EnumSet.of(Feature.CANCELLATION, Feature.TRANSACTIONS, Feature.MESSAGE_IDS, Feature.RETRIES);
+    }
+
+    /** The client reports only the last of its attempts. */
+    @Override
+    public Outcome outcomeOf(Throwable failure) {
+        return Outcome.UNKNOWN;
+    }
+
+    @Override
+    public Receipt send(Outgoing outgoing) throws Exception {
+        Message message = message(outgoing);
+        SendResult result = outgoing.orderingKey().isEmpty()
+                ? producer.send(message)
+                : producer.send(message, new SelectMessageQueueByHash(), outgoing.orderingKey());
+        if (result.getSendStatus() != SendStatus.SEND_OK) {
+            throw new IllegalStateException(result.getSendStatus().name());
+        }
+        return new Receipt("", -1, String.valueOf(result.getRecallHandle()));
+    }
+
+    private static Message message(Outgoing outgoing) {
+        var message = new Message(outgoing.topic(), outgoing.body().getBytes(UTF_8));
+        if (outgoing.id() != null) {
+            MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, outgoing.id());
+        }
+        if (!outgoing.delay().isZero()) {
+            message.setDelayTimeMs(outgoing.delay().toMillis());
+        }
+        return message;
+    }
+
+    @Override
+    public Outcome cancel(String topic, String handle) throws Exception {
+        String unused = producer.recallMessage(topic, handle);
+        return Outcome.OK;
+    }
+
+    @Override
+    public void transact(Outgoing message) throws MQClientException {
+        SendResult unused = producer.sendMessageInTransaction(message(message), message.body());
+    }
+
+    @Override
+    public void subscribe(Subscriber subscriber) throws MQClientException {
+        var consumer = new DefaultMQPushConsumer(subscriber.group());
+        configure(consumer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.setConsumeThreadMin(2);
+        consumer.setMaxReconsumeTimes(subscriber.attempts() - 1);
+        consumer.setSuspendCurrentQueueTimeMillis(Subscriber.RETRY_DELAY.toMillis());
+        consumer.subscribe(subscriber.topic(), "*");
+        if (subscriber.isOrdered()) {
+            consumer.registerMessageListener(
+                    (MessageListenerOrderly) (messages, context) -> handle(subscriber, messages.get(0))
+                            ? ConsumeOrderlyStatus.SUCCESS
+                            : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT);
+        } else {
+            consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+                context.setDelayLevelWhenNextConsume(1);
+                return handle(subscriber, messages.get(0))
+                        ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
+                        : ConsumeConcurrentlyStatus.RECONSUME_LATER;
+            });
+        }
+        consumer.start();
+    }
+
+    private static boolean handle(Subscriber subscriber, MessageExt message) {
+        String body = new String(message.getBody(), UTF_8);
+        return subscriber.handle(new Subscriber.Delivery(body, "", -1, Time.nowMicros())) == Outcome.OK;
+    }
+}

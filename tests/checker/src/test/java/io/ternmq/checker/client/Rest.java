@@ -1,0 +1,61 @@
+package io.ternmq.checker.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+
+/** Single requests to the REST API, without retries. Thread-safe. */
+public final class Rest {
+    public static final int PORT = 10_908;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient client = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(1))
+            .build();
+    private final Duration timeout;
+
+    /** A response with an error status. */
+    public static final class ErrorResponse extends IOException {
+        private final int status;
+
+        ErrorResponse(int status, String body) {
+            super(status + " " + body);
+            this.status = status;
+        }
+
+        int status() {
+            return status;
+        }
+    }
+
+    public Rest(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    public JsonNode call(String host, String method, String path, String body) throws IOException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + PORT + "/api/v1/" + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(timeout)
+                .build();
+        try {
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() >= 300) {
+                throw new ErrorResponse(response.statusCode(), response.body());
+            }
+            return JSON.readTree(response.body());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
+    static String json(Object value) throws IOException {
+        return JSON.writeValueAsString(value);
+    }
+}

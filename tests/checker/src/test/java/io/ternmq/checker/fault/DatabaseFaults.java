@@ -1,0 +1,26 @@
+package io.ternmq.checker.fault;
+
+import io.ternmq.checker.history.Time;
+import java.time.Duration;
+
+/** A database that runs, but refuses to work. */
+final class DatabaseFaults {
+    private DatabaseFaults() {}
+
+    static void readOnly(Injection fault) {
+        fault.database().setReadOnly(true);
+        fault.healLater(() -> fault.database().setReadOnly(false));
+    }
+
+    static void lockOut(Injection fault) {
+        fault.database().setLockedOut(true);
+        fault.healLater(() -> fault.database().setLockedOut(false));
+    }
+
+    static void deadlocks(Injection fault) {
+        boolean unused = Time.await(fault.duration, Duration.ZERO, () -> {
+            fault.database().lockInReverseOrder();
+            return false;
+        });
+    }
+}

@@ -1,0 +1,82 @@
+package io.ternmq.checker.fault;
+
+import static io.ternmq.checker.fault.Setup.CLUSTER;
+import static io.ternmq.checker.fault.Setup.DATABASE;
+import static io.ternmq.checker.fault.Setup.FILE;
+import static io.ternmq.checker.fault.Setup.SERVER;
+
+import io.ternmq.checker.target.Procedures;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What can go wrong. Each fault stays within what the manual promises to survive. */
+@SuppressWarnings("ImmutableEnumChecker") // references to static methods, and immutable lists
+public enum Fault {
+    KILL(Scope.SHARED, ProcessFaults::kill, CLUSTER, SERVER, FILE, DATABASE),
+    RESTART(Scope.SHARED, ProcessFaults::restart, CLUSTER, SERVER, FILE),
+    PAUSE(Scope.SHARED, ProcessFaults::pause, CLUSTER, SERVER, FILE, DATABASE),
+    CRASH_POINT(Scope.SHARED, ProcessFaults::crashPoint, CLUSTER, SERVER, FILE),
+    CLOCK_JUMP(Scope.SHARED, ProcessFaults::clockJump, CLUSTER, SERVER, FILE, DATABASE),
+    CLIENT_KILL(Scope.SHARED, ProcessFaults::killClient, CLUSTER, SERVER, DATABASE),
+    CLIENT_PAUSE(Scope.SHARED, ProcessFaults::pauseClient, CLUSTER, SERVER, DATABASE),
+
+    FULL_PARTITION(Scope.SHARED, NetworkFaults::isolate, CLUSTER, SERVER, DATABASE),
+    PARTIAL_PARTITION(Scope.SHARED, NetworkFaults::cutOneLink, CLUSTER, SERVER, DATABASE),
+    ONE_WAY_PARTITION(Scope.SHARED, NetworkFaults::cutOneWay, CLUSTER, SERVER, DATABASE),
+    PACKET_LOSS(Scope.SHARED, NetworkFaults::losePackets, CLUSTER, SERVER, DATABASE),
+
+    STALLED_DISK(Scope.SHARED, DiskFaults::stall, CLUSTER, SERVER, FILE, DATABASE),
+    SLOW_DISK(Scope.SHARED, DiskFaults::slowDown, CLUSTER, SERVER, FILE, DATABASE),
+    FULL_DISK(Scope.SHARED, DiskFaults::fill, CLUSTER, SERVER, FILE, DATABASE),
+    POWER_LOSS(Scope.SHARED, DiskFaults::cutPower, CLUSTER, SERVER, FILE, DATABASE),
+    INDEX_CORRUPTION(Scope.PROCEDURE, Corruption::ofDerivedFiles, CLUSTER, SERVER, FILE),
+    LOG_CORRUPTION(Scope.PROCEDURE, Corruption::ofCommitLog, CLUSTER),
+    RAFT_LOG_CORRUPTION(Scope.PROCEDURE, Corruption::ofRaftLog, CLUSTER),
+
+    LEADER_TRANSFER(Scope.SHARED, RaftFaults::transfer, CLUSTER),
+    STALLED_VOTER(Scope.ALONE, RaftFaults::stallVoter, CLUSTER),
+    REPLACEMENT(Scope.PROCEDURE, fault -> procedures(fault).replace(fault.server()), CLUSTER),
+    RESIZE(Scope.PROCEDURE, fault -> procedures(fault).resize(), CLUSTER),
+    RESCUE(Scope.ALONE, fault -> procedures(fault).rescue(), CLUSTER),
+    RESTORE(Scope.ALONE, fault -> procedures(fault).restore(), CLUSTER, SERVER),
+    /** Only in the first round. The run then starts on the released version. */
+    UPGRADE(Scope.PROCEDURE, ProcessFaults::upgrade, CLUSTER, SERVER, FILE, DATABASE),
+
+    SWITCHOVER(Scope.PROCEDURE, fault -> fault.database().switchOver(), DATABASE),
+    ASYNCHRONOUS_FAILOVER(Scope.PROCEDURE, fault -> fault.database().failOver(fault.duration), DATABASE),
+    READ_ONLY(Scope.PROCEDURE, DatabaseFaults::readOnly, DATABASE),
+    LOCKOUT(Scope.PROCEDURE, DatabaseFaults::lockOut, DATABASE),
+    DEADLOCKS(Scope.SHARED, DatabaseFaults::deadlocks, DATABASE);
+
+    /** Which other faults may overlap it. */
+    enum Scope {
+        SHARED,
+        /** It may destroy a copy of the data, so no other procedure may overlap it or the recovery from it. */
+        PROCEDURE,
+        /** A procedure that stops everything, or depends on exact timing. */
+        ALONE
+    }
+
+    final Scope scope;
+    private final Consumer<Injection> action;
+    private final List<Setup> setups;
+
+    Fault(Scope scope, Consumer<Injection> action, Setup... setups) {
+        this.scope = scope;
+        this.action = action;
+        this.setups = List.of(setups);
+    }
+
+    private static Procedures procedures(Injection fault) {
+        return new Procedures(fault.servers(), fault.random);
+    }
+
+    public boolean appliesTo(Setup setup) {
+        return setups.contains(setup);
+    }
+
+    /** Returns once the fault is healed. */
+    public void inject(Injection injection) {
+        action.accept(injection);
+    }
+}

@@ -1,0 +1,78 @@
+package io.ternmq.checker.fault;
+
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.target.DatabaseTarget;
+import io.ternmq.checker.target.Machine;
+import io.ternmq.checker.target.Network;
+import io.ternmq.checker.target.ServerTarget;
+import io.ternmq.checker.target.Target;
+import io.ternmq.checker.target.Testbed;
+import io.ternmq.checker.target.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** One occurrence of a fault. It belongs to the thread that injects and heals the fault. */
+public final class Injection {
+    final Testbed testbed;
+    final Target target;
+    final Random random;
+    final Duration duration;
+    final Version upgrade;
+    private final List<String> victims = new ArrayList<>();
+
+    /** @param upgrade the version that an upgrade installs */
+    public Injection(Testbed testbed, Target target, Version upgrade, Schedule.Entry entry) {
+        this.testbed = testbed;
+        this.target = target;
+        this.upgrade = upgrade;
+        this.random = new Random(entry.seed());
+        this.duration = entry.duration();
+    }
+
+    /** Returns what the fault hit, for people. */
+    public String description() {
+        return String.join(" ", victims);
+    }
+
+    <T> T note(T victim) {
+        victims.add(victim.toString());
+        return victim;
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Chooses a server, with a preference for leaders. */
+    Machine server() {
+        return note(random.nextBoolean() ? target.leader(random) : oneOf(target.servers()));
+    }
+
+    List<Machine> serversExcept(Machine machine) {
+        return target.servers().stream().filter(other -> !other.equals(machine)).toList();
+    }
+
+    ServerTarget servers() {
+        return (ServerTarget) target;
+    }
+
+    DatabaseTarget database() {
+        return (DatabaseTarget) target;
+    }
+
+    int shardCount() {
+        return target instanceof ServerTarget servers ? servers.layout().shards() : 1;
+    }
+
+    Network network() {
+        return testbed.network();
+    }
+
+    /** Lets the fault last, and then heals it. */
+    void healLater(Runnable heal) {
+        Time.letPass(duration);
+        heal.run();
+    }
+}

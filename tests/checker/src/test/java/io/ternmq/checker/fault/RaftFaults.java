@@ -1,0 +1,56 @@
+package io.ternmq.checker.fault;
+
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.target.FaultLibrary.Setting;
+import io.ternmq.checker.target.Machine;
+import io.ternmq.checker.target.Network;
+import io.ternmq.checker.target.NodeFiles;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Changes of leader. */
+final class RaftFaults {
+    private static final int STALLED_VOTES = 3;
+
+    private RaftFaults() {}
+
+    static void transfer(Injection fault) {
+        Machine next = fault.note(fault.oneOf(fault.target.servers()));
+        fault.servers().transferLeadership(next, fault.random.nextInt(fault.shardCount()), fault.random);
+    }
+
+    /**
+     * A follower accepts entries that it cannot write yet, votes for a candidate that lacks them, and gets its disk back
+     * while the old leader still waits for it. Random timing rarely arranges that.
+     */
+    static void stallVoter(Injection fault) {
+        for (int i = 0; i < STALLED_VOTES; i++) {
+            int shard = fault.random.nextInt(fault.shardCount());
+            Optional<Machine> leader = fault.servers().leader(shard);
+            List<Machine> followers = new ArrayList<>(fault.servers().replicasOf(shard));
+            if (leader.isPresent() && followers.remove(leader.get()) && followers.size() > 1) {
+                Collections.shuffle(followers, fault.random);
+                Machine voter = fault.note(followers.remove(0));
+                stallVoter(fault.network(), List.of(leader.get()), new NodeFiles(voter, shard), followers);
+            }
+            Time.letPass(Duration.ofSeconds(2));
+        }
+    }
+
+    private static void stallVoter(Network network, List<Machine> leader, NodeFiles voter, List<Machine> candidates) {
+        long term = voter.term();
+        voter.machine().faults().add(Setting.STALLS_RAFT_LOG, 1);
+        Time.letPass(Duration.ofMillis(100));
+        Network.Cut fromCandidates = network.separate(leader, candidates);
+        Time.letPass(Duration.ofMillis(100));
+        Network.Cut fromVoter = network.drop(leader, List.of(voter.machine()));
+        boolean unused = Time.await(Duration.ofMillis(1_100), Duration.ofMillis(3), () -> voter.term() > term);
+        voter.machine().faults().add(Setting.STALLS_RAFT_LOG, -1);
+        Time.letPass(Duration.ofMillis(600));
+        fromVoter.heal();
+        fromCandidates.heal();
+    }
+}

@@ -1,0 +1,97 @@
+package io.ternmq.checker.fault;
+
+import io.ternmq.checker.fault.Fault.Scope;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** The faults of a run. They are dealt like cards, so that every fault occurs before any repeats. */
+public record Schedule(List<Round> rounds) {
+    private static final int FAULTS_AT_ONCE_MAX = 3;
+    /** The released version has known faults, so only these may overlap the upgrade from it. */
+    private static final List<Fault> BESIDE_UPGRADE =
+            List.of(Fault.LEADER_TRANSFER, Fault.CLIENT_PAUSE, Fault.SLOW_DISK);
+
+    /**
+     * A fault in a round.
+     *
+     * @param delay from the start of the round
+     * @param seed chooses its victims and details
+     */
+    public record Entry(Fault fault, Duration delay, Duration duration, long seed) {}
+
+    /**
+     * Faults that overlap.
+     *
+     * @param awaitsRecovery otherwise the next round hits the system while it recovers
+     * @param pause before the next round
+     */
+    public record Round(List<Entry> entries, boolean awaitsRecovery, Duration pause) {}
+
+    /** @param faults those to draw from; an upgrade, if there is one, comes first */
+    public static Schedule draw(long seed, List<Fault> faults, int roundCount) {
+        var random = new Random(seed * 0x9E3779B97F4A7C15L);
+        List<Round> rounds = new ArrayList<>();
+        if (faults.contains(Fault.UPGRADE)) {
+            Stream<Fault> beside =
+                    BESIDE_UPGRADE.stream().filter(fault -> faults.contains(fault) && random.nextBoolean());
+            rounds.add(round(
+                    random,
+                    Stream.concat(Stream.of(Fault.UPGRADE), beside.limit(2)).toList(),
+                    true));
+        }
+        List<Fault> repeatable =
+                faults.stream().filter(fault -> fault != Fault.UPGRADE).toList();
+        List<Fault> deck = new ArrayList<>();
+        while (rounds.size() < roundCount && !repeatable.isEmpty()) {
+            if (deck.isEmpty()) {
+                deck.addAll(repeatable);
+                Collections.shuffle(deck, random);
+            }
+            int count = Math.min(FAULTS_AT_ONCE_MAX, 1 + random.nextInt(FAULTS_AT_ONCE_MAX + 2));
+            rounds.add(round(random, deal(deck, count), rounds.size() == roundCount - 1));
+        }
+        return new Schedule(rounds);
+    }
+
+    private static List<Fault> deal(List<Fault> deck, int count) {
+        List<Fault> hand = new ArrayList<>(List.of(deck.remove(0)));
+        while (hand.size() < count && hand.get(0).scope != Scope.ALONE) {
+            Optional<Fault> next = deck.stream()
+                    .filter(fault -> fault.scope == Scope.SHARED || (fault.scope == Scope.PROCEDURE && areShared(hand)))
+                    .findFirst();
+            if (next.isEmpty()) {
+                break;
+            }
+            deck.remove(next.get());
+            hand.add(next.get());
+        }
+        return hand;
+    }
+
+    private static boolean areShared(List<Fault> faults) {
+        return faults.stream().allMatch(fault -> fault.scope == Scope.SHARED);
+    }
+
+    private static Round round(Random random, List<Fault> faults, boolean mustRecover) {
+        List<Entry> entries = faults.stream()
+                .map(fault -> new Entry(
+                        fault,
+                        Duration.ofMillis(faults.size() == 1 ? 0 : random.nextInt(2_500)),
+                        Duration.ofMillis(500 + random.nextInt(8_000)),
+                        random.nextLong()))
+                .toList();
+        boolean awaitsRecovery = mustRecover || !areShared(faults) || random.nextBoolean();
+        // Some rules apply only to a period without faults.
+        boolean isQuiet = awaitsRecovery && random.nextInt(4) == 0;
+        return new Round(entries, awaitsRecovery, Duration.ofMillis(isQuiet ? 9_000 : random.nextInt(2_500)));
+    }
+
+    public Stream<Fault> faults() {
+        return rounds.stream().flatMap(round -> round.entries().stream()).map(Entry::fault);
+    }
+}

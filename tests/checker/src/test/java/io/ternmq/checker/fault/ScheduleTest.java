@@ -1,0 +1,33 @@
+package io.ternmq.checker.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+class ScheduleTest {
+    private static List<Fault> faults(Setup setup) {
+        return Stream.of(Fault.values()).filter(fault -> fault.appliesTo(setup)).toList();
+    }
+
+    @Property(seed = "1", tries = 200)
+    void aSeedDeterminesTheSchedule(@ForAll long seed, @ForAll Setup setup) {
+        assertThat(Schedule.draw(seed, faults(setup), 8)).isEqualTo(Schedule.draw(seed, faults(setup), 8));
+    }
+
+    @Property(seed = "1", tries = 200)
+    void everyFaultOccursAndAtMostOneCopyOfTheDataIsAtRisk(@ForAll long seed, @ForAll Setup setup) {
+        Schedule schedule = Schedule.draw(seed, faults(setup), faults(setup).size());
+
+        assertThat(schedule.faults()).containsAll(faults(setup));
+        assertThat(schedule.rounds()).allSatisfy(round -> {
+            long procedures = round.entries().stream()
+                    .filter(entry -> entry.fault().scope != Fault.Scope.SHARED)
+                    .count();
+            assertThat(round.entries()).hasSizeBetween(1, 3);
+            assertThat(procedures).isLessThanOrEqualTo(round.awaitsRecovery() ? 1 : 0);
+        });
+    }
+}

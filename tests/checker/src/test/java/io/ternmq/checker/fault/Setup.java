@@ -1,0 +1,9 @@
+package io.ternmq.checker.fault;
+
+/** The kinds of target, as far as they differ in what can go wrong. */
+public enum Setup {
+    CLUSTER,
+    SERVER,
+    FILE,
+    DATABASE
+}

@@ -1,0 +1,27 @@
+package io.ternmq.checker.history;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/** A setting of a topic or group that selects the guarantees that apply. */
+public enum Trait {
+    /** The topic stores each message id once. */
+    DEDUPLICATED,
+    /** The topic deletes messages once they are consumed. */
+    RETAINED_UNTIL_CONSUMED,
+    /** The group handles the messages of an ordering key in order. */
+    ORDERED,
+    /** The group starts at the oldest message. */
+    FROM_EARLIEST,
+    /** The group inserts each message into a table with the group's name, guarded by {@code once}. */
+    IDEMPOTENT;
+
+    /** Returns the key of an operation that declares the traits. */
+    public static String key(Collection<Trait> traits) {
+        return traits.stream().map(Trait::name).sorted().collect(Collectors.joining(","));
+    }
+
+    public boolean isIn(Operation declaration) {
+        return declaration.key().contains(name());
+    }
+}

@@ -1,0 +1,57 @@
+package io.ternmq.checker.history;
+
+/** The types of {@link Operation}, and what their fields mean. */
+public enum Type {
+    /** The value is the retention time in microseconds, or 0 for no expiry. The key lists the topic's traits. */
+    CREATE_TOPIC,
+    /** Deletes the topic with its messages. */
+    DELETE_TOPIC,
+    /** Deletes the topic's messages. */
+    PURGE,
+    /** Sets a setting of the group to the value. */
+    CONFIGURE,
+    /** Reads the setting of the group. */
+    DESCRIBE,
+    /** The key is the ordering key, and the value is the delay in microseconds. */
+    SEND,
+    /** Sends a transactional message. */
+    PREPARE,
+    /** The application or its transaction checker decides: the value is 1 for a commit, and 0 for a rollback. */
+    DECIDE,
+    /** Sends a message and inserts a row into the table that the key names, in one database transaction. */
+    JOINED_SEND,
+    /** Cancels a delayed message. It fails if the message was delivered already. */
+    CANCEL,
+    /** The value is the lease in microseconds, or 0 if the client renews it. The key lists the group's traits. */
+    SUBSCRIBE,
+    /** OK if the handler succeeded, FAILED if it threw, and UNKNOWN if the consumer abandoned the lease. */
+    DELIVER,
+    /** Acknowledges a delivery. */
+    ACK,
+    /** An operator found the message in the group's dead-letter queue. The value is the group's attempt limit. */
+    DEAD_LETTER,
+    /** Reads a whole topic or table. The key identifies the read, and the value is 1 once all senders have stopped. */
+    READ,
+    /** A message that the read with the same key returned. The value is its store time in milliseconds. */
+    STORED,
+    /** An application has started all its workloads. */
+    STARTED,
+    /** The application has completed a final read of every topic and table. */
+    ALL_READ,
+    /** A fault, from its injection to its healing. The key is its name. */
+    FAULT,
+    /** A machine's clock jumped. */
+    CLOCK_JUMP,
+    /** A database failover discarded the commits of this period, as asynchronous replication may. */
+    LOST_COMMITS,
+    /** A node entered a new Raft term. */
+    ELECTION,
+    /** A process exited by itself. It is OK if a fault explains that. */
+    EXIT,
+    /** A period without faults. It starts when all faults are healed. */
+    RECOVERY,
+    /** All replicas that should exist are members and have caught up. */
+    IN_SYNC,
+    /** The value is the checksum of the actor's copy of the log range that the key names. */
+    REPLICA
+}

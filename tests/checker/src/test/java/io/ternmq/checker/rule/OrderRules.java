@@ -1,0 +1,67 @@
+package io.ternmq.checker.rule;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
+
+import io.ternmq.checker.history.History;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Trait;
+import io.ternmq.checker.history.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The order of the messages of an ordering key. Copies and redeliveries may come later, so only the first counts. */
+final class OrderRules {
+    private OrderRules() {}
+
+    static Stream<Violation> storedOrder(History history) {
+        return StorageRules.finalReads(history).flatMap(read -> {
+            Map<String, Operation> first = history.results(read).stream()
+                    .collect(toMap(Operation::id, stored -> stored, (a, b) -> a.offset() < b.offset() ? a : b));
+            return consecutiveSends(history, read.topic(), (earlier, later) -> {
+                Operation a = first.get(earlier.id());
+                Operation b = first.get(later.id());
+                return a == null || b == null || (a.partition().equals(b.partition()) && a.offset() < b.offset())
+                        ? Stream.empty()
+                        : Stream.of(Violation.of("a key's messages are stored out of order", earlier, later, a, b));
+            });
+        });
+    }
+
+    static Stream<Violation> deliveryOrder(History history) {
+        return history.subscriptions().stream()
+                .filter(Trait.ORDERED::isIn)
+                .flatMap(group -> consecutiveSends(
+                        history, group.topic(), (earlier, later) -> overtaking(history, group, earlier, later)));
+    }
+
+    private static Stream<Violation> overtaking(History history, Operation group, Operation earlier, Operation later) {
+        List<Operation> ofLater = history.deliveries(group.group(), later.id());
+        if (ofLater.isEmpty() || !DeliveryRules.isOwed(history, group, earlier)) {
+            return Stream.empty();
+        }
+        Operation delivery = ofLater.get(0);
+        List<Operation> ofEarlier = history.deliveries(group.group(), earlier.id());
+        return ofEarlier.stream().anyMatch(handled -> handled.isOk() && handled.endMicros() <= delivery.endMicros())
+                ? Stream.empty()
+                : Stream.of(Violation.of(
+                        "a message overtook an earlier one with the same key", ofEarlier, earlier, later, delivery));
+    }
+
+    /** Checks each pair of acknowledged sends that follow each other with the same key. */
+    private static Stream<Violation> consecutiveSends(
+            History history, String topic, BiFunction<Operation, Operation, Stream<Violation>> check) {
+        return history.ofTopic(Type.SEND, topic).stream()
+                .filter(send -> send.isOk() && !send.key().isEmpty())
+                .collect(groupingBy(Operation::key))
+                .values()
+                .stream()
+                .flatMap(sends -> IntStream.range(1, sends.size())
+                        .filter(i -> sends.get(i - 1).precedes(sends.get(i)))
+                        .boxed()
+                        .flatMap(i -> check.apply(sends.get(i - 1), sends.get(i))));
+    }
+}

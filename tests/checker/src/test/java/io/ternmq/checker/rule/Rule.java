@@ -1,0 +1,82 @@
+package io.ternmq.checker.rule;
+
+import io.ternmq.checker.history.History;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** One guarantee. A safety rule holds at any moment. The others hold once the senders have stopped for a while. */
+public enum Rule {
+    /** An acknowledged message is in every later read, until it is deleted, purged or expired. */
+    DURABILITY(true, StorageRules::durability),
+    /** Only messages that were sent appear, unaltered and in their topic. A failed send had no effect. */
+    FAILED_SENDS(true, StorageRules::failedSends),
+    /** An offset belongs to one message, the one in the receipt, and offsets have no gaps. */
+    OFFSETS(true, StorageRules::offsets),
+    /** A send is stored twice only if it was retried, and never in a topic with a deduplication window. */
+    DUPLICATES(true, StorageRules::duplicates),
+    /** The messages of a deleted or purged topic never reappear. */
+    DELETION(true, AdminRules::deletion),
+    /** A setting keeps the value that was set last. */
+    SETTINGS(true, AdminRules::settings),
+    /** A partition keeps the messages of an ordering key in the order of their sends. */
+    STORED_ORDER(true, OrderRules::storedOrder),
+    /** An ordered group gets a message only after it has handled the earlier ones with the same key. */
+    DELIVERY_ORDER(true, OrderRules::deliveryOrder),
+    /** Without a fault, a leased or acknowledged message is not delivered again. */
+    LEASES(true, DeliveryRules::leases),
+    /** Without a fault, a message becomes a dead letter after exactly its attempt limit. */
+    ATTEMPT_LIMIT(true, DeliveryRules::attemptLimit),
+    /** A delayed message never arrives early unless a clock was changed, and never after it was cancelled. */
+    DELAYS(true, PendingRules::delays),
+    /** A transactional message is invisible until it is committed. */
+    ISOLATION(true, PendingRules::isolation),
+    /** The replicas of a shard hold the same bytes. */
+    REPLICAS(true, SystemRules::replicas),
+    /** No process exits unless a fault explains it. */
+    EXITS(true, SystemRules::exits),
+    /** Senders, consumers and replicas resume within 30 s of healing. */
+    RECOVERY(true, Recovery::violations),
+    /** Every delayed message that was not cancelled, and every committed transaction, reaches its topic. */
+    PENDING_MESSAGES(false, PendingRules::pendingMessages),
+    /** Every group handles every message at least once, if need be after an operator has resent the dead letter. */
+    AT_LEAST_ONCE(false, DeliveryRules::atLeastOnce),
+    /** A joined send is stored if and only if its transaction committed. */
+    OUTBOX(false, DatabaseRules::outbox),
+    /** A handler that calls {@code once} applies each message exactly once. */
+    EXACTLY_ONCE(false, DatabaseRules::exactlyOnce);
+
+    private final boolean isSafety;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a reference to a static method
+    private final Function<History, Stream<Violation>> check;
+
+    Rule(boolean isSafety, Function<History, Stream<Violation>> check) {
+        this.isSafety = isSafety;
+        this.check = check;
+    }
+
+    /** Checks the history of a run that is still going on. */
+    public static Map<Rule, List<Violation>> checkSafety(History history) {
+        return check(history, rule -> rule.isSafety);
+    }
+
+    /** Checks a history that ends with a read of all topics. */
+    public static Map<Rule, List<Violation>> checkAll(History history) {
+        return check(history, rule -> true);
+    }
+
+    private static Map<Rule, List<Violation>> check(History history, Predicate<Rule> selection) {
+        Map<Rule, List<Violation>> broken = new EnumMap<>(Rule.class);
+        Stream.of(values()).filter(selection).forEach(rule -> {
+            List<Violation> violations = rule.check.apply(history).toList();
+            if (!violations.isEmpty()) {
+                broken.put(rule, violations);
+            }
+        });
+        return broken;
+    }
+}

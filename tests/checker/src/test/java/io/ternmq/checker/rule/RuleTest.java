@@ -1,0 +1,238 @@
+package io.ternmq.checker.rule;
+
+import static io.ternmq.checker.history.Outcome.FAILED;
+import static io.ternmq.checker.history.Outcome.OK;
+import static io.ternmq.checker.history.Outcome.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Trait;
+import io.ternmq.checker.history.Type;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each rule rejects a doctored history, and accepts the nearest one that the manual allows. */
+class RuleTest {
+    private static Arguments row(Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
+        return arguments(rule, name, legal, doctored);
+    }
+
+    static Stream<Arguments> histories() {
+        return Stream.of(
+                row(
+                        Rule.DURABILITY,
+                        "an acknowledged message is lost",
+                        s -> s.send("a", UNKNOWN).read(),
+                        s -> s.send("a", OK).read()),
+                row(
+                        Rule.DURABILITY,
+                        "a deletion hits the topic's successor",
+                        s -> s.add(Type.DELETE_TOPIC, UNKNOWN).send("a", OK).read(),
+                        s -> s.add(Type.DELETE_TOPIC, OK).send("a", OK).read()),
+                row(
+                        Rule.DURABILITY,
+                        "a failover loses a message that was replicated",
+                        s -> s.during(Type.LOST_COMMITS, t -> t.send("a", OK)).read(),
+                        s -> s.send("a", OK).add(Type.LOST_COMMITS, OK).read()),
+                row(
+                        Rule.DURABILITY,
+                        "a message expires early",
+                        s -> s.retention(20).send("a", OK).pass(21).read(),
+                        s -> s.retention(20).send("a", OK).pass(5).read()),
+                row(
+                        Rule.FAILED_SENDS,
+                        "a failed send takes effect",
+                        s -> s.send("a", UNKNOWN).read("a"),
+                        s -> s.send("a", FAILED).read("a")),
+                row(
+                        Rule.FAILED_SENDS,
+                        "a message is altered",
+                        s -> s.send("a", UNKNOWN).read("a"),
+                        s -> s.send("a", UNKNOWN).read("altered")),
+                row(
+                        Rule.OFFSETS,
+                        "an offset is reused",
+                        s -> s.sendAt("a", 0).add(Type.DELETE_TOPIC, OK).sendAt("b", 0),
+                        s -> s.sendAt("a", 0).add(Type.PURGE, OK).sendAt("b", 0)),
+                row(
+                        Rule.OFFSETS,
+                        "a receipt names the wrong offset",
+                        s -> s.send("a", OK).sendAt("b", 1).read("a", "b"),
+                        s -> s.send("a", OK).sendAt("b", 0).read("a", "b")),
+                row(
+                        Rule.OFFSETS,
+                        "offsets have a gap",
+                        s -> s.send("a", OK).send("b", OK).read("a", "b"),
+                        s -> s.send("a", OK).send("b", OK).read("a", Script.GAP, "b")),
+                row(
+                        Rule.DUPLICATES,
+                        "a send is stored twice without a retry",
+                        s -> s.during(Type.FAULT, t -> t.send("a", OK)).read("a", "a"),
+                        s -> s.send("a", OK).read("a", "a")),
+                row(
+                        Rule.DUPLICATES,
+                        "a deduplicated id is stored twice",
+                        s -> s.topic(Trait.DEDUPLICATED)
+                                .send("a", OK)
+                                .send("a", OK)
+                                .read("a"),
+                        s -> s.topic(Trait.DEDUPLICATED)
+                                .during(Type.FAULT, t -> t.send("a", OK))
+                                .read("a", "a")),
+                row(
+                        Rule.DELETION,
+                        "a purged message reappears",
+                        s -> s.send("a", OK).add(Type.PURGE, UNKNOWN).read("a"),
+                        s -> s.send("a", OK).add(Type.PURGE, OK).read("a")),
+                row(
+                        Rule.SETTINGS,
+                        "an older change is applied again",
+                        s -> s.value(Type.CONFIGURE, 1, UNKNOWN)
+                                .value(Type.CONFIGURE, 2, OK)
+                                .value(Type.DESCRIBE, 1, OK),
+                        s -> s.value(Type.CONFIGURE, 1, OK)
+                                .value(Type.CONFIGURE, 2, OK)
+                                .value(Type.DESCRIBE, 1, OK)),
+                row(
+                        Rule.STORED_ORDER,
+                        "a key's messages are swapped",
+                        s -> s.sendKeyed("a", UNKNOWN).sendKeyed("b", OK).read("b", "a"),
+                        s -> s.sendKeyed("a", OK).sendKeyed("b", OK).read("b", "a")),
+                row(
+                        Rule.DELIVERY_ORDER,
+                        "a message overtakes a retry",
+                        s -> ordered(s)
+                                .deliver("a", FAILED)
+                                .deliver("a", OK)
+                                .deliver("b", OK)
+                                .deliver("a", OK),
+                        s -> ordered(s).deliver("a", FAILED).deliver("b", OK).deliver("a", OK)),
+                row(
+                        Rule.LEASES,
+                        "an acknowledged message returns",
+                        s -> leased(s, OK)
+                                .of("a", Type.ACK, OK)
+                                .add(Type.ELECTION, OK)
+                                .deliver("a", OK),
+                        s -> leased(s, OK)
+                                .of("a", Type.ACK, OK)
+                                .pass(10)
+                                .add(Type.ELECTION, OK)
+                                .deliver("a", OK)),
+                row(
+                        Rule.LEASES,
+                        "a lease is broken",
+                        s -> leased(s, UNKNOWN).pass(Script.LEASE_SECONDS).deliver("a", OK),
+                        s -> leased(s, UNKNOWN).deliver("a", OK)),
+                row(
+                        Rule.ATTEMPT_LIMIT,
+                        "a message is dead-lettered too soon",
+                        s -> s.send("a", OK)
+                                .deliver("a", FAILED)
+                                .deliver("a", FAILED)
+                                .deadLetter("a", 2),
+                        s -> s.send("a", OK).deliver("a", FAILED).deadLetter("a", 2)),
+                row(
+                        Rule.DELAYS,
+                        "a delayed message is early",
+                        s -> s.sendDelayed("a", 5).add(Type.CLOCK_JUMP, OK).deliver("a", OK),
+                        s -> s.sendDelayed("a", 5).deliver("a", OK)),
+                row(
+                        Rule.DELAYS,
+                        "a cancelled message arrives",
+                        s -> s.sendDelayed("a", 5)
+                                .of("a", Type.CANCEL, UNKNOWN)
+                                .pass(5)
+                                .read("a"),
+                        s -> s.sendDelayed("a", 5)
+                                .of("a", Type.CANCEL, OK)
+                                .pass(5)
+                                .read("a")),
+                row(
+                        Rule.ISOLATION,
+                        "a message is visible before its commit",
+                        s -> s.of("a", Type.PREPARE, OK).decide("a", true).deliver("a", OK),
+                        s -> s.of("a", Type.PREPARE, OK).deliver("a", OK).decide("a", true)),
+                row(
+                        Rule.REPLICAS,
+                        "replicas differ",
+                        s -> s.value(Type.REPLICA, 7, OK).value(Type.REPLICA, 7, OK),
+                        s -> s.value(Type.REPLICA, 7, OK).value(Type.REPLICA, 8, OK)),
+                row(Rule.EXITS, "a server exits", s -> s.add(Type.EXIT, OK), s -> s.add(Type.EXIT, FAILED)),
+                row(
+                        Rule.RECOVERY,
+                        "a sender resumes too late",
+                        s -> s.during(
+                                Type.RECOVERY,
+                                t -> t.add(Type.IN_SYNC, OK)
+                                        .pass(25)
+                                        .send("a", OK)
+                                        .pass(10)),
+                        s -> s.during(
+                                Type.RECOVERY,
+                                t -> t.add(Type.IN_SYNC, OK).pass(35).send("a", OK))),
+                row(
+                        Rule.PENDING_MESSAGES,
+                        "a delayed message is lost",
+                        s -> s.sendDelayed("a", 5).of("a", Type.CANCEL, UNKNOWN).read(),
+                        s -> s.sendDelayed("a", 5).of("a", Type.CANCEL, FAILED).read()),
+                row(
+                        Rule.PENDING_MESSAGES,
+                        "a committed transaction is lost",
+                        s -> s.of("a", Type.PREPARE, OK).decide("a", false).read(),
+                        s -> s.of("a", Type.PREPARE, OK).decide("a", true).read()),
+                row(
+                        Rule.PENDING_MESSAGES,
+                        "an open transaction is never checked",
+                        s -> s.of("a", Type.PREPARE, UNKNOWN).read(),
+                        s -> s.of("a", Type.PREPARE, OK).read()),
+                row(
+                        Rule.AT_LEAST_ONCE,
+                        "a group skips a message",
+                        s -> s.subscribe().send("a", UNKNOWN).deliver("a", OK).read("a"),
+                        s -> s.subscribe()
+                                .send("a", UNKNOWN)
+                                .deliver("a", FAILED)
+                                .read("a")),
+                row(
+                        Rule.OUTBOX,
+                        "a row commits without its message",
+                        s -> s.sendJoined("a", UNKNOWN).read("a").readTable(Script.TABLE, "a"),
+                        s -> s.sendJoined("a", UNKNOWN).read().readTable(Script.TABLE, "a")),
+                row(
+                        Rule.EXACTLY_ONCE,
+                        "a message is applied twice",
+                        s -> idempotent(s).readTable(Script.GROUP, "a"),
+                        s -> idempotent(s).readTable(Script.GROUP, "a", "a")));
+    }
+
+    private static Script ordered(Script script) {
+        return script.subscribe(Trait.ORDERED).sendKeyed("a", OK).sendKeyed("b", OK);
+    }
+
+    private static Script leased(Script script, Outcome outcome) {
+        return script.subscribe().send("a", UNKNOWN).deliver("a", outcome);
+    }
+
+    private static Script idempotent(Script script) {
+        return script.subscribe(Trait.IDEMPOTENT).send("a", OK).deliver("a", OK).read("a");
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @MethodSource("histories")
+    void onlyTheDoctoredHistoryBreaksTheRule(
+            Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
+        assertThat(Rule.checkAll(Script.play(legal))).as(name).isEmpty();
+        assertThat(Rule.checkAll(Script.play(doctored))).as(name).containsOnlyKeys(rule);
+    }
+
+    @Test
+    void everyRuleHasADoctoredHistory() {
+        assertThat(histories().map(row -> (Rule) row.get()[0])).contains(Rule.values());
+    }
+}

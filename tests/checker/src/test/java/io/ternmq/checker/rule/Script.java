@@ -1,0 +1,129 @@
+package io.ternmq.checker.rule;
+
+import static io.ternmq.checker.history.Time.SECOND_MICROS;
+
+import io.ternmq.checker.history.History;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Trait;
+import io.ternmq.checker.history.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Writes a history of one topic and one group, in which each operation follows the previous one. */
+final class Script {
+    static final String GROUP = "billing";
+    static final String TABLE = "placed";
+    static final String GAP = "";
+    static final int LEASE_SECONDS = 10;
+    private static final String TOPIC = "orders";
+    private static final String PARTITION = "shard/0";
+    private static final long STEP_MICROS = 1_000;
+
+    private final List<Operation> operations = new ArrayList<>();
+    private long nowMicros;
+
+    static History play(Consumer<Script> steps) {
+        var script = new Script();
+        steps.accept(script.topic());
+        return new History(script.operations);
+    }
+
+    private static Operation.Builder operation(Type type) {
+        return Operation.of("client", type).topic(TOPIC).group(GROUP);
+    }
+
+    private Script add(Operation.Builder operation, Outcome outcome) {
+        operations.add(operation.build(outcome, nowMicros + STEP_MICROS, nowMicros + 2 * STEP_MICROS));
+        nowMicros += 2 * STEP_MICROS;
+        return this;
+    }
+
+    Script add(Type type, Outcome outcome) {
+        return add(operation(type), outcome);
+    }
+
+    Script value(Type type, long value, Outcome outcome) {
+        return add(operation(type).value(value), outcome);
+    }
+
+    Script of(String id, Type type, Outcome outcome) {
+        return add(operation(type).id(id).at(PARTITION, 0), outcome);
+    }
+
+    Script during(Type type, Consumer<Script> steps) {
+        long startMicros = nowMicros + 1;
+        steps.accept(this);
+        operations.add(operation(type).build(Outcome.OK, startMicros, nowMicros));
+        return this;
+    }
+
+    Script pass(int seconds) {
+        nowMicros += seconds * SECOND_MICROS;
+        return this;
+    }
+
+    Script topic(Trait... traits) {
+        return add(operation(Type.CREATE_TOPIC).key(Trait.key(List.of(traits))), Outcome.OK);
+    }
+
+    Script retention(int seconds) {
+        return value(Type.CREATE_TOPIC, seconds * SECOND_MICROS, Outcome.OK);
+    }
+
+    Script subscribe(Trait... traits) {
+        String key = Trait.key(
+                Stream.concat(Stream.of(traits), Stream.of(Trait.FROM_EARLIEST)).toList());
+        return add(operation(Type.SUBSCRIBE).key(key).value(LEASE_SECONDS * SECOND_MICROS), Outcome.OK);
+    }
+
+    Script send(String id, Outcome outcome) {
+        return add(operation(Type.SEND).id(id), outcome);
+    }
+
+    Script sendAt(String id, long offset) {
+        return add(operation(Type.SEND).id(id).at(PARTITION, offset), Outcome.OK);
+    }
+
+    Script sendKeyed(String id, Outcome outcome) {
+        return add(operation(Type.SEND).id(id).key("key"), outcome);
+    }
+
+    Script sendDelayed(String id, int seconds) {
+        return add(operation(Type.SEND).id(id).value(seconds * SECOND_MICROS), Outcome.OK);
+    }
+
+    Script sendJoined(String id, Outcome outcome) {
+        return add(operation(Type.JOINED_SEND).id(id).key(TABLE), outcome);
+    }
+
+    Script decide(String id, boolean commits) {
+        return add(operation(Type.DECIDE).id(id).value(commits ? 1 : 0), Outcome.OK);
+    }
+
+    Script deliver(String id, Outcome outcome) {
+        return of(id, Type.DELIVER, outcome);
+    }
+
+    Script deadLetter(String id, int attemptLimit) {
+        return add(operation(Type.DEAD_LETTER).id(id).value(attemptLimit), Outcome.OK);
+    }
+
+    /** The final read of the topic, with the ids at consecutive offsets. */
+    Script read(String... ids) {
+        return readTable(TOPIC, ids);
+    }
+
+    Script readTable(String name, String... ids) {
+        String key = "read " + nowMicros;
+        add(operation(Type.READ).topic(name).key(key).value(1), Outcome.OK);
+        for (int offset = 0; offset < ids.length; offset++) {
+            if (!ids[offset].equals(GAP)) {
+                add(operation(Type.STORED).topic(name).key(key).id(ids[offset]).at(PARTITION, offset), Outcome.OK);
+            }
+        }
+        return this;
+    }
+}

@@ -1,0 +1,2 @@
+/** The guarantees of {@code docs/concepts.md}, as pure functions of a history. Start at {@code Rule}. */
+package io.ternmq.checker.rule;

@@ -1,0 +1,129 @@
+package io.ternmq.checker.workload;
+
+import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.client.Client;
+import io.ternmq.checker.client.Client.Outgoing;
+import io.ternmq.checker.client.Client.Receipt;
+import io.ternmq.checker.client.Loop;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+
+/** One thread of an application, which invokes operations and records them. Not thread-safe. */
+final class Actor {
+    final Random random;
+    private final String name;
+    private final Client client;
+    private final Recorder recorder;
+    private final String idPrefix;
+    private long count;
+
+    Actor(String name, Client client, Recorder recorder, long seed, String idPrefix) {
+        this.name = name;
+        this.client = client;
+        this.recorder = recorder;
+        this.random = new Random(seed * 31 + name.hashCode());
+        this.idPrefix = idPrefix;
+    }
+
+    String name() {
+        return name;
+    }
+
+    Client client() {
+        return client;
+    }
+
+    Recorder recorder() {
+        return recorder;
+    }
+
+    /** Returns a name that is unique in the run. */
+    String nextId() {
+        return idPrefix + "-" + ++count;
+    }
+
+    Payload payload(Payload.Plan plan) {
+        return new Payload(nextId(), plan);
+    }
+
+    Operation.Builder operation(Type type) {
+        return Operation.of(name, type);
+    }
+
+    /** Records the call, and returns its result if it succeeded. */
+    <T> Optional<T> invoke(Operation.Builder operation, Callable<T> action) {
+        Recorder.Call call = recorder.invoke(operation);
+        T result;
+        try {
+            result = action.call();
+        } catch (Exception e) {
+            call.complete(client.outcomeOf(e), e);
+            return Optional.empty();
+        }
+        call.complete(Outcome.OK);
+        return Optional.of(result);
+    }
+
+    /** Records a call without a result, and returns its outcome. */
+    Outcome change(Operation.Builder operation, Loop.Step action) {
+        Recorder.Call call = recorder.invoke(operation);
+        try {
+            action.run();
+        } catch (Exception e) {
+            call.complete(client.outcomeOf(e), e);
+            return client.outcomeOf(e);
+        }
+        call.complete(Outcome.OK);
+        return Outcome.OK;
+    }
+
+    static Outgoing plain(String topic, Payload payload) {
+        return new Outgoing(topic, null, payload.body(), "", Duration.ZERO);
+    }
+
+    Operation.Builder sendOf(Payload payload, Outgoing message) {
+        return operation(Type.SEND)
+                .topic(message.topic())
+                .id(payload.id())
+                .key(message.orderingKey())
+                .value(Time.micros(message.delay()));
+    }
+
+    Optional<Receipt> send(String topic, Payload payload) {
+        return send(payload, plain(topic, payload));
+    }
+
+    Optional<Receipt> send(Payload payload, Outgoing message) {
+        Operation.Builder send = sendOf(payload, message);
+        return invoke(send, () -> {
+            Receipt receipt = client.send(message);
+            send.at(receipt.partition(), receipt.offset());
+            return receipt;
+        });
+    }
+
+    /** Returns whether the read succeeded. */
+    boolean read(String topic, boolean isFinal, Callable<List<AdminClient.Stored>> reader) {
+        String key = nextId();
+        return invoke(operation(Type.READ).topic(topic).key(key).value(isFinal ? 1 : 0), () -> {
+                    for (AdminClient.Stored stored : reader.call()) {
+                        recorder.record(operation(Type.STORED)
+                                .topic(topic)
+                                .key(key)
+                                .id(Payload.of(stored.body()).id())
+                                .at(stored.partition(), stored.offset())
+                                .value(stored.storedAtMs()));
+                    }
+                    return true;
+                })
+                .isPresent();
+    }
+}

@@ -1,0 +1,65 @@
+package io.ternmq.checker.workload;
+
+import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * Fills, purges, deletes and recreates a topic, and changes a group. A change with an unknown outcome could excuse any
+ * later loss, so the workload then moves on to a new topic and group. Not thread-safe.
+ */
+final class AdminWorkload {
+    private static final int SENDS = 6;
+
+    private final Actor actor;
+    private final AdminClient client;
+    private String name;
+
+    AdminWorkload(Actor actor, AdminClient client) {
+        this.actor = actor;
+        this.client = client;
+    }
+
+    void step() {
+        boolean isNew = name == null;
+        if (isNew) {
+            name = "admin-" + actor.nextId();
+        }
+        if (!(isNew ? create() : empty()) || configure() == Outcome.UNKNOWN) {
+            name = null;
+            return;
+        }
+        for (int i = 0; i < SENDS; i++) {
+            Senders.plain(actor, name);
+        }
+        // A stale copy of the deletion would arrive now.
+        Time.letPass(Duration.ofMillis(actor.random.nextInt(6_000)));
+        boolean unused = actor.read(name, false, () -> client.read(name));
+        Operation.Builder describe = actor.operation(Type.DESCRIBE).group(name);
+        var unusedValue = actor.invoke(describe, () -> describe.value(client.attempts(name)));
+    }
+
+    private boolean create() {
+        Operation.Builder create = actor.operation(Type.CREATE_TOPIC).topic(name);
+        return actor.change(create, () -> client.createTopic(name, Map.of())) == Outcome.OK;
+    }
+
+    /** Returns whether the topic exists, with a known content. */
+    private boolean empty() {
+        if (actor.random.nextInt(3) == 0) {
+            return actor.change(actor.operation(Type.PURGE).topic(name), () -> client.purge(name)) != Outcome.UNKNOWN;
+        }
+        Outcome deletion = actor.change(actor.operation(Type.DELETE_TOPIC).topic(name), () -> client.deleteTopic(name));
+        return deletion == Outcome.FAILED || (deletion == Outcome.OK && create());
+    }
+
+    private Outcome configure() {
+        int attempts = 2 + actor.random.nextInt(500);
+        return actor.change(
+                actor.operation(Type.CONFIGURE).group(name).value(attempts), () -> client.setAttempts(name, attempts));
+    }
+}

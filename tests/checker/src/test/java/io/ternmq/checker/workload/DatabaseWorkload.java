@@ -1,0 +1,136 @@
+package io.ternmq.checker.workload;
+
+import io.ternmq.Message;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Retry;
+import io.ternmq.TernMQ;
+import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.client.JavaClient;
+import io.ternmq.checker.client.Subscriber;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The outbox and the idempotent consumer of {@code docs/recipes.md}. Thread-safe. */
+final class DatabaseWorkload {
+    static final String PLACED = "placed";
+    static final String BOOKED = "booked";
+
+    private final String url;
+    private final TernMQ mq;
+    private final ThreadLocal<Connection> connections = new ThreadLocal<>();
+
+    DatabaseWorkload(String url, TernMQ mq) {
+        this.url = url;
+        this.mq = mq;
+    }
+
+    void createTables() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (String table : List.of(PLACED, BOOKED)) {
+                statement.execute("CREATE TABLE IF NOT EXISTS " + table + " (id VARCHAR(100))");
+            }
+        }
+    }
+
+    /** Some transactions stay open for seconds, which must delay nobody else. */
+    void place(Actor actor) {
+        Payload payload = actor.payload(Payload.Plan.SUCCEED);
+        Recorder.Call call = actor.recorder()
+                .invoke(actor.operation(Type.JOINED_SEND)
+                        .topic(Topics.PLAIN)
+                        .key(PLACED)
+                        .id(payload.id()));
+        Outcome ifThrown = Outcome.FAILED;
+        try {
+            Connection connection = connection();
+            insert(connection, PLACED, payload.id());
+            mq.joining(connection).send(Message.to(Topics.PLAIN).body(payload.body()));
+            if (actor.random.nextInt(20) == 0) {
+                Time.letPass(Duration.ofSeconds(4));
+            }
+            if (actor.random.nextInt(4) == 0) {
+                connection.rollback();
+                call.complete(Outcome.FAILED);
+            } else {
+                ifThrown = Outcome.UNKNOWN;
+                connection.commit();
+                call.complete(Outcome.OK);
+            }
+        } catch (SQLException | RuntimeException e) {
+            discardConnection();
+            call.complete(ifThrown, e);
+        }
+    }
+
+    void book(Subscriber member) {
+        mq.consumer(member.group())
+                .on(member.topic(), message -> book(member, message))
+                .concurrency(2)
+                .invisible(JavaClient.LEASE)
+                .retry(Retry.every(Duration.ofSeconds(1)).attempts(member.attempts()))
+                .start();
+    }
+
+    private void book(Subscriber member, ReceivedMessage message) throws SQLException {
+        try {
+            Connection connection = connection();
+            if (mq.once(message, connection)) {
+                insert(connection, BOOKED, Payload.of(message.text()).id());
+            }
+            connection.commit();
+        } catch (SQLException | RuntimeException e) {
+            discardConnection();
+            throw e;
+        }
+        Outcome unused = member.handle(JavaClient.delivery(message, Time.nowMicros()));
+    }
+
+    List<AdminClient.Stored> rows(String table) throws SQLException {
+        List<AdminClient.Stored> rows = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("SELECT id FROM " + table)) {
+            while (result.next()) {
+                rows.add(new AdminClient.Stored(
+                        new Payload(result.getString(1), Payload.Plan.SUCCEED).body(), "", -1, 0));
+            }
+        }
+        return rows;
+    }
+
+    private static void insert(Connection connection, String table, String id) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table + " VALUES (?)")) {
+            insert.setString(1, id);
+            insert.executeUpdate();
+        }
+    }
+
+    private Connection connection() throws SQLException {
+        if (connections.get() == null) {
+            connections.set(DriverManager.getConnection(url));
+            connections.get().setAutoCommit(false);
+        }
+        return connections.get();
+    }
+
+    /** As a pool does with a connection that failed. */
+    private void discardConnection() {
+        try (Connection unused = connections.get()) {
+            connections.remove();
+        } catch (SQLException e) {
+            // it was broken already
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.ternmq.checker.workload;
+
+import java.util.Random;
+
+/** A message body that proves its own integrity: the id, the plan, and a filler that follows from the id. */
+record Payload(String id, Plan plan) {
+    /** What the application will do with the message. */
+    enum Plan {
+        SUCCEED,
+        FAIL_ONCE,
+        FAIL_ALWAYS,
+        COMMIT,
+        ROLLBACK
+    }
+
+    /** Above the size from which clients compress. */
+    private static final int LARGE_CHARS = 12_000;
+
+    String body() {
+        var random = new Random(id.hashCode());
+        var body = new StringBuilder(id + " " + plan + " ");
+        int length = random.nextInt(200);
+        for (int i = length < 4 ? LARGE_CHARS : length; i > 0; i--) {
+            body.append((char) ('a' + random.nextInt(26)));
+        }
+        return body.toString();
+    }
+
+    /** An altered body gets an id that was never sent. */
+    static Payload of(String body) {
+        String id = body.split(" ", 2)[0];
+        for (Plan plan : Plan.values()) {
+            if (body.startsWith(id + " " + plan + " ")
+                    && new Payload(id, plan).body().equals(body)) {
+                return new Payload(id, plan);
+            }
+        }
+        return new Payload("altered:" + body, Plan.SUCCEED);
+    }
+}
