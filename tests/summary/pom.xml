@@ -28,88 +28,10 @@
       <version>${jacoco.version}</version>
     </dependency>
 
-    <!-- Only for the order of the build: these modules have tests that can be skipped. -->
+    <!-- Only for the order of the build: the checker runs after the other tests that can be skipped. -->
     <dependency>
       <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-server-tests</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-contract</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-console-test</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-compatibility-rocketmq-4</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-compatibility-rocketmq-5</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-compatibility-grpc</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-distribution</artifactId>
+      <artifactId>ternmq-checker</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

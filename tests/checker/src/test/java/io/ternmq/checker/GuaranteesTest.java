@@ -1,0 +1,90 @@
+package io.ternmq.checker;
+
+import static io.ternmq.checker.fault.Fault.ASYNCHRONOUS_FAILOVER;
+import static io.ternmq.checker.fault.Fault.CLIENT_KILL;
+import static io.ternmq.checker.fault.Fault.CLIENT_PAUSE;
+import static io.ternmq.checker.fault.Fault.CLOCK_JUMP;
+import static io.ternmq.checker.fault.Fault.CRASH_POINT;
+import static io.ternmq.checker.fault.Fault.DEADLOCKS;
+import static io.ternmq.checker.fault.Fault.FULL_DISK;
+import static io.ternmq.checker.fault.Fault.FULL_PARTITION;
+import static io.ternmq.checker.fault.Fault.INDEX_CORRUPTION;
+import static io.ternmq.checker.fault.Fault.KILL;
+import static io.ternmq.checker.fault.Fault.LEADER_TRANSFER;
+import static io.ternmq.checker.fault.Fault.LOCKOUT;
+import static io.ternmq.checker.fault.Fault.LOG_CORRUPTION;
+import static io.ternmq.checker.fault.Fault.ONE_WAY_PARTITION;
+import static io.ternmq.checker.fault.Fault.PACKET_LOSS;
+import static io.ternmq.checker.fault.Fault.PARTIAL_PARTITION;
+import static io.ternmq.checker.fault.Fault.PAUSE;
+import static io.ternmq.checker.fault.Fault.POWER_LOSS;
+import static io.ternmq.checker.fault.Fault.RAFT_LOG_CORRUPTION;
+import static io.ternmq.checker.fault.Fault.READ_ONLY;
+import static io.ternmq.checker.fault.Fault.REPLACEMENT;
+import static io.ternmq.checker.fault.Fault.RESCUE;
+import static io.ternmq.checker.fault.Fault.RESIZE;
+import static io.ternmq.checker.fault.Fault.RESTART;
+import static io.ternmq.checker.fault.Fault.RESTORE;
+import static io.ternmq.checker.fault.Fault.SLOW_DISK;
+import static io.ternmq.checker.fault.Fault.STALLED_DISK;
+import static io.ternmq.checker.fault.Fault.STALLED_VOTER;
+import static io.ternmq.checker.fault.Fault.SWITCHOVER;
+import static io.ternmq.checker.fault.Fault.UPGRADE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ternmq.checker.fault.Fault;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Short runs with fixed seeds. Together they cover every target and every fault. */
+class GuaranteesTest {
+    static List<Scenario> scenarios() {
+        return List.of(
+                once(Deployment.CLUSTER, UPGRADE, LEADER_TRANSFER, STALLED_VOTER, LOG_CORRUPTION, PAUSE, RESCUE),
+                once(Deployment.SHARDS, PARTIAL_PARTITION, STALLED_DISK, POWER_LOSS, RAFT_LOG_CORRUPTION, CLOCK_JUMP),
+                once(Deployment.SPREAD, RESIZE, REPLACEMENT, ONE_WAY_PARTITION, FULL_PARTITION),
+                once(Deployment.SERVER, RESTORE, INDEX_CORRUPTION, FULL_DISK, CLIENT_KILL, RESTART),
+                once(Deployment.FILE, CRASH_POINT, SLOW_DISK, POWER_LOSS),
+                once(Deployment.POSTGRESQL, ASYNCHRONOUS_FAILOVER, READ_ONLY, CLIENT_PAUSE, PACKET_LOSS),
+                once(Deployment.MYSQL, ASYNCHRONOUS_FAILOVER, LOCKOUT, DEADLOCKS),
+                once(Deployment.MARIADB, SWITCHOVER, KILL, DEADLOCKS));
+    }
+
+    /** Returns the shortest run in which all the faults occur. */
+    private static Scenario once(Deployment target, Fault... faults) {
+        return IntStream.rangeClosed(1, faults.length)
+                .mapToObj(rounds -> new Scenario(target, 1, rounds, List.of(faults)))
+                .filter(scenario -> scenario.schedule().faults().toList().containsAll(List.of(faults)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void theScenariosCoverEveryTargetAndFault() {
+        assertThat(scenarios()).extracting(Scenario::target).contains(Deployment.values());
+        assertThat(scenarios().stream().flatMap(scenario -> scenario.schedule().faults()))
+                .contains(Fault.values());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("scenarios")
+    void noGuaranteeBreaks(Scenario scenario) throws Exception {
+        List<String> missing = Sandbox.missing(scenario);
+        assumeTrue(missing.isEmpty(), "needs " + missing);
+        Sandbox.prepare();
+
+        Sandbox.Result result = Sandbox.run(scenario, Path.of("target", "runs"));
+
+        assertThat(result.passed())
+                .withFailMessage("%sLogs and history: %s", result.report(), result.directory())
+                .isTrue();
+        System.out.println(result.summary());
+    }
+}
