@@ -117,11 +117,15 @@ public final class JavaClient implements AdminClient {
 
     @Override
     public void transact(Outgoing message) {
-        try (Transaction transaction = mq.prepare(message(message))) {
-            switch (transactions.afterPrepare(message.body())) {
-                case COMMIT -> transaction.commit();
-                case ROLLBACK -> transaction.rollback();
-                case LEAVE_TO_CHECKER -> transaction.leaveToChecker();
+        Transaction transaction = mq.prepare(message(message));
+        Decision decision = transactions.afterPrepare(message.body());
+        if (decision == Decision.LEAVE_TO_CHECKER) {
+            transaction.leaveToChecker();
+            return;
+        }
+        try (transaction) { // closing it without a commit rolls it back
+            if (decision == Decision.COMMIT) {
+                transaction.commit();
             }
         }
     }

@@ -78,7 +78,7 @@ public final class RestClient implements AdminClient {
 
     @Override
     public Outcome cancel(String topic, String handle) throws IOException {
-        call("DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8), "");
+        call("DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8).replace("+", "%20"), "");
         return Outcome.OK;
     }
 
