@@ -31,6 +31,24 @@ class ShardedApiAdminTest {
     private static final int COUNT = 330;
 
     @Test
+    void deletesATopicWhileOneOfTheAddressesIsDown(@TempDir Path folder) throws IOException {
+        List<Integer> ports = NodePorts.find(2);
+        try (var server = ServerFixture.start(
+                        folder,
+                        "broker.port=" + ports.get(0),
+                        "grpc.enabled=false",
+                        "mqtt.enabled=false",
+                        "http.enabled=false");
+                TernMQ mq = TernMQ.open("tern://" + server.address() + ",127.0.0.1:" + ports.get(1))) {
+            mq.admin().putTopic("orders", 1);
+
+            assertThat(mq.admin().deleteTopic("orders")).isTrue();
+
+            assertThat(mq.admin().topic("orders")).isEmpty();
+        }
+    }
+
+    @Test
     void coversAllShards(@TempDir Path folder) throws IOException {
         try (var server = ServerFixture.start(
                         folder,

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Admin operations on a remote server. Thread-safe. */
@@ -227,8 +226,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
             String what = "delete the topic " + name;
             return brokers.change(
                             () -> new Call(RequestCode.DELETE_TOPIC_IN_BROKER, what, timeoutMs).field("topic", name))
-                    .thenCompose(deleted -> afterChange(everyNameServer(
-                            () -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs).field("topic", name))))
+                    .thenCompose(deleted -> afterChange(deleteRoutes(name, what)))
                     .thenApply(deleted -> {
                         routes.invalidate(name);
                         return true;
@@ -236,11 +234,17 @@ public final class RemotingAdmin implements ProtocolAdmin {
         });
     }
 
-    private CompletableFuture<Void> everyNameServer(Supplier<Call> newCall) {
+    /** A name server keeps routes only in memory, so one that is down has none to delete. */
+    private CompletableFuture<Void> deleteRoutes(String topic, String what) {
         return nameServers
                 .addresses()
-                .thenCompose(addresses -> Futures.all(
-                        addresses.stream().map(address -> newCall.get().expect(connections.to(address)))));
+                .thenCompose(addresses -> Futures.all(addresses.stream()
+                        .map(address -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs)
+                                .field("topic", topic)
+                                .expect(connections.to(address))
+                                .exceptionallyCompose(failure -> failure instanceof UnavailableException
+                                        ? CompletableFuture.allOf()
+                                        : CompletableFuture.failedFuture(failure)))));
     }
 
     @Override
