@@ -1,5 +1,6 @@
 package io.ternmq.checker;
 
+import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Injection;
 import io.ternmq.checker.fault.Schedule;
 import io.ternmq.checker.history.History;
@@ -99,6 +100,9 @@ final class Run {
         target.start();
         awaitWorkloads();
         for (Schedule.Round round : scenario.schedule().rounds()) {
+            if (round.entries().stream().noneMatch(entry -> entry.fault() == Fault.UPGRADE)) {
+                Phase.UPGRADED.begin(output);
+            }
             inject(round);
             Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
             if (round.awaitsRecovery()) {

@@ -7,6 +7,7 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Fills, purges, deletes and recreates a topic, and changes a group. A change with an unknown outcome could excuse any
@@ -17,9 +18,11 @@ final class AdminWorkload {
 
     private final Actor actor;
     private final AdminClient client;
+    private final BooleanSupplier mayDelete;
     private String name;
 
-    AdminWorkload(Actor actor, AdminClient client) {
+    AdminWorkload(Actor actor, AdminClient client, BooleanSupplier mayDelete) {
+        this.mayDelete = mayDelete;
         this.actor = actor;
         this.client = client;
     }
@@ -50,7 +53,7 @@ final class AdminWorkload {
 
     /** Returns whether the topic exists, with a known content. */
     private boolean empty() {
-        if (actor.random.nextInt(3) == 0) {
+        if (actor.random.nextInt(3) == 0 || !mayDelete.getAsBoolean()) {
             return actor.change(actor.operation(Type.PURGE).topic(name), () -> client.purge(name)) != Outcome.UNKNOWN;
         }
         Outcome deletion = actor.change(actor.operation(Type.DELETE_TOPIC).topic(name), () -> client.deleteTopic(name));

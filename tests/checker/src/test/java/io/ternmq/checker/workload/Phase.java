@@ -9,6 +9,8 @@ import java.nio.file.Path;
 public enum Phase {
     /** The first application has created the topics and groups. */
     CREATED,
+    /** No process runs the released version, in which recreating a topic can lose messages. */
+    UPGRADED,
     /** Senders stop. Consumers go on. */
     DRAINING,
     /** The first application reads all topics, again and again. */
