@@ -108,7 +108,7 @@ public final class GrpcClient implements Client {
                 .build();
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
-            for (MessageView message : consumer.receive(32, LEASE)) {
+            for (MessageView message : consumer.receive(8, LEASE)) {
                 var delivery = new Subscriber.Delivery(text(message), "", -1, requestedMicros);
                 Outcome outcome = subscriber.handle(delivery);
                 if (outcome == Outcome.OK) {

@@ -155,7 +155,7 @@ public final class JavaClient implements AdminClient {
         Receiver receiver = mq.receiver(subscriber.group(), subscriber.topic()).open();
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
-            for (Lease lease : receiver.receive(32, LEASE, Duration.ofSeconds(1))) {
+            for (Lease lease : receiver.receive(8, LEASE, Duration.ofSeconds(1))) {
                 Subscriber.Delivery delivery = delivery(lease.message(), requestedMicros);
                 if (subscriber.handle(delivery) == Outcome.OK) {
                     subscriber.acknowledge(delivery, lease::ack);

@@ -90,7 +90,7 @@ public final class RestClient implements AdminClient {
     @Override
     public void subscribe(Subscriber subscriber) {
         String take = "groups/" + subscriber.group() + "/take?wait=1s&topic=" + subscriber.topic() + "&count="
-                + (subscriber.isOrdered() ? 1 : 32) + "&lease=" + LEASE.toSeconds() + "s";
+                + (subscriber.isOrdered() ? 1 : 8) + "&lease=" + LEASE.toSeconds() + "s";
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
             for (JsonNode item : call("POST", take, "").path("items")) {

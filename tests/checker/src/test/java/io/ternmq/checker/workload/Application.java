@@ -116,7 +116,7 @@ public final class Application {
             Member member =
                     member(Topics.group(DatabaseWorkload.BOOKED, Topics.PLAIN, Trait.FROM_EARLIEST, Trait.IDEMPOTENT));
             Loop.untilDone(member.group(), () -> database.book(member));
-            repeat("outbox", java, 200, database::place);
+            repeat("outbox", java, 500, database::place);
         }
         if (isFirst) {
             startOperator();
@@ -156,28 +156,28 @@ public final class Application {
     /** Starts the workloads that do not depend on the protocol. */
     private void startCommon(Protocol protocol, Client client) {
         subscribe(client, Topics.plain(protocol));
-        repeat(protocol.name("plain"), client, 500, actor -> Senders.plain(actor, Topics.PLAIN));
+        repeat(protocol.name("plain"), client, 1_500, actor -> Senders.plain(actor, Topics.PLAIN));
         Group ordered = Topics.ordered(protocol);
         subscribe(client, ordered);
-        repeat(protocol.name("ordered"), client, 400, actor -> Senders.ordered(actor, ordered.topic()));
-        repeat(protocol.name("delayed"), client, 1_000, Senders::delayed);
+        repeat(protocol.name("ordered"), client, 700, actor -> Senders.ordered(actor, ordered.topic()));
+        repeat(protocol.name("delayed"), client, 1_500, Senders::delayed);
         Set<Feature> features = client.features();
         if (features.contains(Feature.RETRIES)) {
             Group failing = Topics.failing(protocol);
             subscribe(client, failing);
-            repeat(protocol.name("failing"), client, 1_500, actor -> Senders.failing(actor, failing.topic()));
+            repeat(protocol.name("failing"), client, 2_500, actor -> Senders.failing(actor, failing.topic()));
         }
         if (features.contains(Feature.TRANSACTIONS)) {
-            repeat(protocol.name("transactions"), client, 700, transactions::step);
+            repeat(protocol.name("transactions"), client, 1_200, transactions::step);
         }
         if (features.contains(Feature.MESSAGE_IDS)) {
-            repeat(protocol.name("deduplicated"), client, 700, Senders::deduplicated);
+            repeat(protocol.name("deduplicated"), client, 1_500, Senders::deduplicated);
         }
     }
 
     private void startJavaOnly() {
-        repeat("bulk", java, 80, Senders::bulk);
-        repeat("until-consumed", java, 700, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
+        repeat("bulk", java, 120, Senders::bulk);
+        repeat("until-consumed", java, 1_000, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
         for (String topic :
                 List.of(Topics.BULK, Topics.DELAYED, Topics.TRANSACTIONS, Topics.DEDUPLICATED, Topics.UNTIL_CONSUMED)) {
             subscribe(java, Topics.group(topic + "-consumer", topic, Trait.FROM_EARLIEST));
@@ -192,7 +192,7 @@ public final class Application {
 
     private void startAdministrator(String name, AdminClient client) {
         var workload = new AdminWorkload(actor(name, client), client, () -> Phase.UPGRADED.hasBegun(settings.directory()));
-        repeat(name + "-pace", client, 300, unused -> workload.step());
+        repeat(name + "-pace", client, 1_000, unused -> workload.step());
     }
 
     private void startOperator() {
