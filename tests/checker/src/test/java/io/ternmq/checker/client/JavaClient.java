@@ -11,6 +11,7 @@ import io.ternmq.Receiver;
 import io.ternmq.Retry;
 import io.ternmq.RetryLaterException;
 import io.ternmq.SendReceipt;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.Transaction;
@@ -34,9 +35,11 @@ public final class JavaClient implements AdminClient {
 
     private final TernMQ mq;
     private final Transactions transactions;
+    private final boolean isInDatabase;
 
     public JavaClient(String address, Transactions transactions) {
         this.transactions = transactions;
+        isInDatabase = address.startsWith("jdbc:");
         TernMQBuilder builder = TernMQ.at(address)
                 .transactions(
                         "java-transactions",
@@ -45,7 +48,7 @@ public final class JavaClient implements AdminClient {
                                 : TransactionChecker.Decision.ROLLBACK);
         if (address.startsWith("file:")) {
             builder.set("segment.size", "1MiB");
-        } else if (address.startsWith("jdbc:")) {
+        } else if (isInDatabase) {
             builder.set("beat", "2s");
         }
         mq = Loop.untilResult("open", builder::open);
@@ -139,7 +142,9 @@ public final class JavaClient implements AdminClient {
     }
 
     public void broadcast(Subscriber subscriber, Path offsets) {
-        consumer(subscriber).broadcast().offsetsIn(offsets).start();
+        ConsumerBuilder consumer = consumer(subscriber).broadcast();
+        // An offsets file cannot notice that a database has lost commits while its process was down.
+        (isInDatabase ? consumer.startAt(StartAt.EARLIEST) : consumer.offsetsIn(offsets)).start();
     }
 
     private ConsumerBuilder consumer(Subscriber subscriber) {

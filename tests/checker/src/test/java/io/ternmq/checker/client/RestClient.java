@@ -45,6 +45,15 @@ public final class RestClient implements AdminClient {
         }
     }
 
+    /** Any 5xx leaves the outcome of an administrative change unknown. */
+    private void administer(String method, String path, String body) throws IOException {
+        try {
+            call(method, path, body);
+        } catch (Rest.ErrorResponse e) {
+            throw e.status() >= 500 ? new IOException(e.getMessage()) : e;
+        }
+    }
+
     @Override
     public Set<Feature> features() {
         return EnumSet.of(Feature.CANCELLATION, Feature.MESSAGE_IDS, Feature.RETRIES);
@@ -54,7 +63,8 @@ public final class RestClient implements AdminClient {
     public Outcome outcomeOf(Throwable failure) {
         boolean isRejected = failure instanceof Rest.ErrorResponse response
                 && response.status() != 500
-                && !response.getMessage().contains("unknown-outcome");
+                && !response.getMessage().contains("unknown-outcome")
+                && !response.getMessage().contains("partly-done");
         boolean isUnsent = failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
         return isRejected || isUnsent ? Outcome.FAILED : Outcome.UNKNOWN;
     }
@@ -78,7 +88,7 @@ public final class RestClient implements AdminClient {
 
     @Override
     public Outcome cancel(String topic, String handle) throws IOException {
-        call("DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8).replace("+", "%20"), "");
+        administer("DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8).replace("+", "%20"), "");
         return Outcome.OK;
     }
 
@@ -116,17 +126,17 @@ public final class RestClient implements AdminClient {
 
     @Override
     public void createTopic(String topic, Map<String, String> attributes) throws IOException {
-        call("PUT", "topics/" + topic, Rest.json(Map.of("partitions", PARTITIONS, "attributes", attributes)));
+        administer("PUT", "topics/" + topic, Rest.json(Map.of("partitions", PARTITIONS, "attributes", attributes)));
     }
 
     @Override
     public void deleteTopic(String topic) throws IOException {
-        call("DELETE", "topics/" + topic, "");
+        administer("DELETE", "topics/" + topic, "");
     }
 
     @Override
     public void purge(String topic) throws IOException {
-        call("POST", "topics/" + topic + "/purge", "");
+        administer("POST", "topics/" + topic + "/purge", "");
     }
 
     @Override
@@ -166,7 +176,7 @@ public final class RestClient implements AdminClient {
 
     @Override
     public void setAttempts(String group, int attempts) throws IOException {
-        call("PUT", "groups/" + group, Rest.json(Map.of("retriesMax", attempts - 1)));
+        administer("PUT", "groups/" + group, Rest.json(Map.of("retriesMax", attempts - 1)));
     }
 
     @Override

@@ -33,6 +33,11 @@ final class Actor {
         this.idPrefix = idPrefix;
     }
 
+    /** Returns the same actor with another client. */
+    Actor through(Client other) {
+        return new Actor(name, other, recorder, random.nextLong(), nextId());
+    }
+
     String name() {
         return name;
     }

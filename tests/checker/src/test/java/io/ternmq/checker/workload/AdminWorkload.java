@@ -1,6 +1,7 @@
 package io.ternmq.checker.workload;
 
 import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.client.Client;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
@@ -18,10 +19,13 @@ final class AdminWorkload {
 
     private final Actor actor;
     private final AdminClient client;
+    private final Actor bystander;
     private final BooleanSupplier mayDelete;
     private String name;
 
-    AdminWorkload(Actor actor, AdminClient client, BooleanSupplier mayDelete) {
+    /** @param bystander also sends, through a client that may have cached the topic before it was recreated */
+    AdminWorkload(Actor actor, AdminClient client, Client bystander, BooleanSupplier mayDelete) {
+        this.bystander = actor.through(bystander);
         this.mayDelete = mayDelete;
         this.actor = actor;
         this.client = client;
@@ -37,7 +41,7 @@ final class AdminWorkload {
             return;
         }
         for (int i = 0; i < SENDS; i++) {
-            Senders.plain(actor, name);
+            Senders.plain(i % 2 == 0 ? bystander : actor, name);
         }
         // A stale copy of the deletion would arrive now.
         Time.letPass(Duration.ofMillis(actor.random.nextInt(6_000)));
