@@ -15,6 +15,6 @@ class DefinitionsDocumentTest {
                 """.getBytes(UTF_8);
 
         assertThatThrownBy(() -> Json.read(json, DefinitionResource.Document.class))
-                .hasMessageContaining("Duplicate field 'retention.time'");
+                .hasMessageContaining("retention.time: repeated in line 1");
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -41,9 +42,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +76,7 @@ public final class Json {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .build();
 
-    /**
-     * Marks a document that people edit, in which a repeated property is rejected. Other requests may carry a message's
-     * body, which is passed on as it is.
-     */
+    /** Marks a document that people edit, in which a repeated key is rejected. Message bodies are kept as they are. */
     public interface UniqueKeys {}
 
     private Json() {}
@@ -172,12 +174,12 @@ public final class Json {
     static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
         byte[] utf8 = withoutByteOrderMark(bytes);
         try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
-            if (UniqueKeys.class.isAssignableFrom(type)) {
-                in.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-            }
             T value = MAPPER.readValue(in, type);
             if (value == null) {
                 throw ProblemException.invalid("body", "null", "a JSON object");
+            }
+            if (value instanceof UniqueKeys) {
+                rejectRepeatedKeys(utf8);
             }
             return value;
         } catch (InvalidNullException e) {
@@ -203,6 +205,27 @@ public final class Json {
                     "invalid JSON"
                             + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
                     "a JSON document in UTF-8");
+        }
+    }
+
+    /** Jackson's own detection cannot leave out message bodies. */
+    private static void rejectRepeatedKeys(byte[] utf8) throws IOException {
+        Deque<Set<String>> objects = new ArrayDeque<>();
+        try (JsonParser in = parser(utf8, REQUEST_TEXT_CHARS_MAX)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                if (token.isStructStart() && "body".equals(in.currentName())) {
+                    in.skipChildren();
+                } else if (token == JsonToken.START_OBJECT) {
+                    objects.push(new HashSet<>());
+                } else if (token == JsonToken.END_OBJECT) {
+                    objects.pop();
+                } else if (token == JsonToken.FIELD_NAME && !objects.element().add(in.currentName())) {
+                    throw ProblemException.invalid(
+                            in.currentName(),
+                            "repeated in line " + in.currentLocation().getLineNr(),
+                            "each key once");
+                }
+            }
         }
     }
 
