@@ -10,6 +10,7 @@ import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.CopySource;
 import io.ternmq.cli.copy.QueueCopy;
+import io.ternmq.cli.copy.TopicAppend;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.ProgressLine;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -62,9 +64,9 @@ final class CopyCommand extends LeafCommand {
     /** How often a progress line is printed when there is no terminal. */
     private static final long LOG_NS = 10_000_000_000L;
 
-    private static final String FILE = "file:";
+    static final String FILE = "file:";
     /** A retention time of 100 years, so that opening a data directory for the copy does not delete old messages. */
-    private static final String KEEP_ALL = "36500d";
+    static final String KEEP_ALL = "36500d";
 
     private final ProgressLine progress;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -85,6 +87,15 @@ final class CopyCommand extends LeafCommand {
             paramLabel = "TOPIC",
             description = "only this topic and the groups that consume it; may be repeated")
     private List<String> topics = List.of();
+
+    @Option(
+            names = "--append",
+            description =
+                    "append only the messages of one --topic, to a topic that may be in use; skips those that it has")
+    private boolean appends;
+
+    @Option(names = "--as", paramLabel = "TOPIC", description = "like --append, to a topic of this name")
+    private @Nullable String newName;
 
     @Option(names = "--follow", description = "keep copying new messages until a line arrives on standard input")
     private boolean follow;
@@ -149,6 +160,13 @@ final class CopyCommand extends LeafCommand {
     @Override
     public Integer call() throws Exception {
         topics.forEach(NameArguments::checkTopic);
+        Stream.ofNullable(newName).forEach(NameArguments::checkTopic);
+        boolean isAppend = appends || newName != null;
+        if (isAppend && (topics.size() != 1 || follow || followUntil != null)) {
+            throw new UsageException(
+                    "--append, --as: " + (topics.size() == 1 ? "with --follow" : "with " + topics.size() + " topics")
+                            + " (expected: one --topic, and no --follow)");
+        }
         Duration retryDuration = Amounts.duration("--retry-for", retryFor, Duration.ZERO, Duration.ofDays(365));
         var source = ServerOptions.of(from, timeout, fromCredentials, fromTrust);
         var target = ServerOptions.of(to, timeout, toCredentials, toTrust);
@@ -168,6 +186,15 @@ final class CopyCommand extends LeafCommand {
             CopySource catalog = QueueCopy.source(reading, isServer ? closeLater(source.open(context)) : null);
             CopyEndpoint writing = open(to, target, () -> DatabaseTools.open(to, Map.of("prefix", toPrefix)));
             writing.checkReachable(); // not retried, so that a wrong address fails at once
+            if (isAppend) {
+                var append = new TopicAppend(
+                        List.of(new TopicAppend.Source(catalog, reading)),
+                        writing,
+                        NameEscaping.escape(topics.get(0)),
+                        NameEscaping.escape(Objects.requireNonNullElse(newName, topics.get(0))),
+                        this::notice);
+                return report(List.of(retrying(retryDuration, append::run)));
+            }
             var copy = new QueueCopy(
                     catalog,
                     reading,
@@ -186,7 +213,7 @@ final class CopyCommand extends LeafCommand {
     }
 
     /** Errors show only the scheme of a JDBC URL, because the rest may hold a password. */
-    private static void check(String label, String address, boolean mustExist) {
+    static void check(String label, String address, boolean mustExist) {
         if (DatabaseUrl.isJdbc(address)) {
             DatabaseUrl.requireDriver(address);
         } else if (address.startsWith(FILE)) {

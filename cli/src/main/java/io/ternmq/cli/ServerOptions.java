@@ -112,7 +112,7 @@ public final class ServerOptions {
         return connect != null;
     }
 
-    private String connect() {
+    String connect() {
         return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
     }
 

@@ -41,6 +41,14 @@ final class DefinitionCopy {
         return Objects.requireNonNullElse(attributes, Map.of());
     }
 
+    static PartitionLayout.Kind kindOf(String topic, TopicAdmin.Change settings) {
+        return GroupTopics.contains(topic)
+                ? PartitionLayout.Kind.SINGLE
+                : "PRIORITY".equalsIgnoreCase(attributes(settings.attributes()).get(TYPE))
+                        ? PartitionLayout.Kind.PRIORITIES
+                        : PartitionLayout.Kind.KEYED;
+    }
+
     static boolean isCompacted(TopicAdmin.Change settings) {
         return "COMPACTION".equalsIgnoreCase(attributes(settings.attributes()).get("cleanup.policy"));
     }
@@ -50,11 +58,7 @@ final class DefinitionCopy {
      * reject, deduplicate or repartition those messages.
      */
     PartitionLayout layOut(String topic, TopicAdmin.Change settings, List<Partition> sources, boolean exists) {
-        PartitionLayout.Kind kind = GroupTopics.contains(topic)
-                ? PartitionLayout.Kind.SINGLE
-                : "PRIORITY".equalsIgnoreCase(attributes(settings.attributes()).get(TYPE))
-                        ? PartitionLayout.Kind.PRIORITIES
-                        : PartitionLayout.Kind.KEYED;
+        PartitionLayout.Kind kind = kindOf(topic, settings);
         if (!exists) {
             int partitions =
                     kind.perShard(sources, to.admin(ServerAdmin::shards).size());

@@ -117,8 +117,9 @@ final class TopicCopy {
     }
 
     private InvalidRequestException notOurs(String reason) {
-        return new InvalidRequestException("topic '" + name() + "' in the target: " + reason
-                + " (expected: a topic that is new, empty, or written only by an earlier run of this copy)");
+        return new InvalidRequestException(
+                "topic '" + name() + "' in the target: " + reason
+                        + " (expected: a topic that is new, empty, or written only by an earlier run of this copy; --append adds to a topic in use)");
     }
 
     /**
@@ -257,7 +258,7 @@ final class TopicCopy {
     }
 
     /** An upper bound: a character takes up to three bytes. */
-    private static long bytes(OutgoingMessage outgoing) {
+    static long bytes(OutgoingMessage outgoing) {
         Message message = outgoing.message();
         List<Object> headers = List.of(
                 outgoing.id(),
