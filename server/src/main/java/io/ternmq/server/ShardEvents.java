@@ -132,7 +132,7 @@ final class ShardEvents implements ShardListener {
                     "The system clock is {} behind the newest timestamp in the log. The server's time never "
                             + "goes back, so it runs one eighth slower until the clock catches up, and delays last longer"
                             + " meanwhile. If the clock is wrong, correct it. If the log's timestamps are far in the "
-                            + "future, consume all messages and restart with an empty data directory.",
+                            + "future, move the data to a new directory with 'tern copy' (docs/backup.md, 'Reset the clock').",
                     Duration.ofMillis(aheadMs));
         }
     }

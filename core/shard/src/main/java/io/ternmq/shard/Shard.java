@@ -319,6 +319,16 @@ public final class Shard implements AutoCloseable {
         return loop.timeAheadMs();
     }
 
+    /** Returns how shard time relates to the wall clock, now and in the past. Thread-safe. */
+    public ClockHistory clockHistory() {
+        return loop.clockHistory();
+    }
+
+    /** Returns the id that the log got when it was created. All its replicas and restored copies share it. */
+    public long logId() {
+        return log.logId();
+    }
+
     /** Returns a snapshot of the shard's statistics. Thread-safe. */
     public ShardStats stats() {
         return loop.stats();

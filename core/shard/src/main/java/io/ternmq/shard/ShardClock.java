@@ -11,11 +11,11 @@ import org.agrona.concurrent.NanoClock;
  * ahead and advances at 7/8 of real time, so that timeouts still expire, none expires early, and the wall clock
  * catches up.
  *
- * <p>{@link #advance} and {@link #drainJumpMs} are for the shard thread only; the other methods are thread-safe.
+ * <p>{@link #timeMs}, {@link #aheadMs} and {@link #timeAtMs} are thread-safe; the rest is for the shard thread only.
  */
 final class ShardClock {
     /** Slows shard time while it is ahead of the wall clock. With a value of 8, shard time runs at 7/8 of real time. */
-    private static final long SLOWDOWN_DIVISOR = 8;
+    static final long SLOWDOWN_DIVISOR = 8;
 
     /** The largest clock difference that counts as normal slewing rather than as a jump. */
     private static final long SLEW_MS_MAX = 1_000;
@@ -25,6 +25,9 @@ final class ShardClock {
     private volatile Sample sample;
     /** Total forward jump of the wall clock, including downtime, not yet reported. */
     private long jumpMs;
+
+    private long readClockMs;
+    private long readNanos;
 
     /** A shard time and the monotonic clock reading taken with it. */
     private record Sample(long timeMs, long nanos) {}
@@ -43,6 +46,8 @@ final class ShardClock {
         // count twice and shard time would run ahead.
         long clockMs = clock.time();
         long nanos = nanoClock.nanoTime();
+        readClockMs = clockMs;
+        readNanos = nanos;
         long atLeastMs = atLeastMs(sample, nanos);
         if (clockMs <= atLeastMs) {
             return atLeastMs;
@@ -53,6 +58,20 @@ final class ShardClock {
         }
         sample = new Sample(clockMs, nanos);
         return clockMs;
+    }
+
+    /** Returns the wall clock's reading in the last {@link #advance}. */
+    long readClockMs() {
+        return readClockMs;
+    }
+
+    /** Returns the monotonic clock's reading in the last {@link #advance}. */
+    long readNanos() {
+        return readNanos;
+    }
+
+    boolean hasPausedSinceRead(long pauseMs) {
+        return Math.abs(clock.time() - readClockMs) > pauseMs;
     }
 
     /** Returns and resets the total forward clock jump since the last call, including downtime before startup. */

@@ -81,6 +81,7 @@ final class ShardLoop {
     private final Housekeeping housekeeping;
     private final ClockSkewMonitor clockSkewMonitor;
     private final ClockJumps clockJumps;
+    private final ClockRecorder clockRecorder;
     private final Batch batch;
     private final ShardMemory memory;
     private final List<QueueWatch> watches = new CopyOnWriteArrayList<>();
@@ -122,6 +123,7 @@ final class ShardLoop {
         this.groupCommit = new GroupCommit(nanoClock, opened.isReplicated());
         this.listener = listener;
         this.nowMs = this.clock.advance();
+        this.clockRecorder = new ClockRecorder(this.clock, state, log.lastTimeMs(), nowMs);
         this.claims = new QueueClaims(settings.queueLockMs());
         this.progress = new PendingProgress(state.progress(), claims);
         this.waiters = new Waiters();
@@ -320,6 +322,11 @@ final class ShardLoop {
         return clock.aheadMs();
     }
 
+    /** Thread-safe. */
+    ClockHistory clockHistory() {
+        return clockRecorder.history();
+    }
+
     ShardStats stats() {
         return new ShardStats(
                 batch.appendedMessages(),
@@ -333,6 +340,7 @@ final class ShardLoop {
 
     private int iterate(boolean mayWait) {
         nowMs = clock.advance();
+        clockRecorder.observe(nowMs);
         clockSkewMonitor.check(nowMs);
         batch.clear(nowMs);
         writers = 0;
@@ -441,6 +449,9 @@ final class ShardLoop {
 
     private void commit() {
         if (batch.hasRecords()) {
+            if (clockRecorder.isChanged() && !unwritten) {
+                batch.add(new InternalCommand(clockRecorder::persist));
+            }
             if (earlyAck && !unwritten) {
                 batch.drainSends(this::respond);
                 listener.batchCompleted();

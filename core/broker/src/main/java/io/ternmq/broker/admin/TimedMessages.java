@@ -77,7 +77,7 @@ public final class TimedMessages implements TimerAdmin {
                 .map(message -> new TimedMessage(
                         timer.isTimer() ? new RecallHandle(shard.brokerName(), timer.key()).encode() : "",
                         timer.key().topic(),
-                        Instant.ofEpochMilli(timer.key().dueMs()),
+                        deliverAt(timer.key()),
                         message));
     }
 
@@ -101,11 +101,16 @@ public final class TimedMessages implements TimerAdmin {
                 return found.add(new TimedMessage(
                         chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",
                         key.topic(),
-                        Instant.ofEpochMilli(key.dueMs()),
+                        deliverAt(key),
                         MessageViews.of(record, Integer.MAX_VALUE, shard.label())));
             });
         }
         return new Page<>(found, chunk.isLast() ? null : chunk.step() + "-" + chunk.nextOffset());
+    }
+
+    /** A timer is due in shard time, which is ahead of the system clock if that was set back. */
+    private Instant deliverAt(TimerKey key) {
+        return Instant.ofEpochMilli(shard.shard().clockHistory().clockMs(key.dueMs()));
     }
 
     private static long position(NextTimers.PendingTimer timer) {
