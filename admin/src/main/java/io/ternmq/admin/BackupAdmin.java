@@ -63,6 +63,15 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     void copied(String destination, long position);
 
+    /**
+     * Reports a backup that the caller writes. One that is neither reported again nor completed within 15 minutes counts
+     * as failed. Servers whose {@link BackupStatus#history} is null do not have this operation.
+     *
+     * @param failure why it failed; null while it is running
+     */
+    @Requires(Role.ADMIN)
+    void report(String destination, @Nullable String failure);
+
     /** Records a finished backup as the server's most recent backup. */
     @Audited(value = "backup complete", parameters = "*")
     @Requires(Role.ADMIN)
@@ -74,6 +83,9 @@ public interface BackupAdmin {
      * @param bytes its size, including what it shares with other backups
      * @param copiedBytes the bytes that it does not share with earlier backups
      * @param needsKey whether it holds secrets that are encrypted with the server's key, which no backup includes
+     * @param history whose backup it is: the cluster id, the timeline number and, after a restore or a rescue, a random
+     *     suffix; null if that is unknown
+     * @param damaged whether one of its files is known to be missing or corrupt
      */
     record BackupSummary(
             String id,
@@ -84,7 +96,22 @@ public interface BackupAdmin {
             long bytes,
             long copiedBytes,
             boolean corrupt,
-            boolean needsKey) {}
+            boolean needsKey,
+            @Nullable String history,
+            boolean damaged) {
+        public BackupSummary(
+                String id,
+                String destination,
+                Instant time,
+                Instant earliest,
+                int shards,
+                long bytes,
+                long copiedBytes,
+                boolean corrupt,
+                boolean needsKey) {
+            this(id, destination, time, earliest, shards, bytes, copiedBytes, corrupt, needsKey, null, false);
+        }
+    }
 
     /**
      * The progress of a backup, which copies one shard after the other.
@@ -100,8 +127,10 @@ public interface BackupAdmin {
      * @param intervalSeconds the time between scheduled backups; 0 without a schedule
      * @param keep the number of backups that the server keeps; 0 for all
      * @param last the last complete backup, wherever it was written
-     * @param failure why the server's last backup failed or has a problem; null after a success
+     * @param failure why the last backup to {@code failedDestination} failed or has a problem; null after a success
      * @param restoreId the random id of the restore that created this server's data; null if it was never restored
+     * @param history the history that this server's backups belong to; null if the server is too old to know
+     * @param failedDestination the server's own if that has a failure; null without one, and from older servers
      */
     record BackupStatus(
             String destination,
@@ -110,7 +139,20 @@ public interface BackupAdmin {
             @Nullable BackupSummary last,
             @Nullable BackupProgress running,
             @Nullable String failure,
-            @Nullable String restoreId) {}
+            @Nullable String restoreId,
+            @Nullable String history,
+            @Nullable String failedDestination) {
+        public BackupStatus(
+                String destination,
+                long intervalSeconds,
+                int keep,
+                @Nullable BackupSummary last,
+                @Nullable BackupProgress running,
+                @Nullable String failure,
+                @Nullable String restoreId) {
+            this(destination, intervalSeconds, keep, last, running, failure, restoreId, null, null);
+        }
+    }
 
     /**
      * A shard's log, as it was pinned.

@@ -48,6 +48,11 @@ public final class TimeArgument {
         return timeMs;
     }
 
+    /** Parses a time however far it is from now, and returns epoch milliseconds. */
+    public static long unbounded(String option, String text, long nowMs) {
+        return parse(option, text, nowMs);
+    }
+
     /** Parses a past or future time, and returns epoch milliseconds. */
     static long any(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);

@@ -2,9 +2,11 @@ package io.ternmq.server;
 
 import io.ternmq.cluster.control.ClusterRescue;
 import io.ternmq.log.DataFormat;
+import io.ternmq.log.storage.DirectoryOwner;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
+import io.ternmq.node.backup.BackupHistory;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
@@ -49,7 +51,11 @@ public record NodeRescue(
                 clock,
                 ShardListener.NO_OP)) {
             if (left != null) {
-                return new NodeRescue(log.log().end().position(), 0, left, ClusterRescue.replicas(left));
+                long position = log.log().end().position();
+                if (detach) {
+                    beginNextTimeline(log);
+                }
+                return new NodeRescue(position, 0, left, ClusterRescue.replicas(left));
             }
             ClusterRescue.Pending pending = ClusterRescue.inspect(cluster, log.log());
             int replicas = ClusterRescue.replicas(cluster);
@@ -57,8 +63,19 @@ public record NodeRescue(
                 return new NodeRescue(pending.endPosition(), pending.batches(), null, replicas);
             }
             ClusterRescue.complete(cluster, log.log());
-            return new NodeRescue(
-                    log.log().end().position(), pending.batches(), ClusterRescue.leave(cluster), replicas);
+            long position = log.log().end().position();
+            Path lost = ClusterRescue.leave(cluster);
+            beginNextTimeline(log);
+            return new NodeRescue(position, pending.batches(), lost, replicas);
+        } finally {
+            DirectoryOwner.of(data).takeAll();
+        }
+    }
+
+    /** Call only after leaving: with this record, the log must never return to the old cluster. Safe to repeat. */
+    private static void beginNextTimeline(ShardLog log) {
+        if (log.log().readOnlyReason() == null) {
+            BackupHistory.beginNextTimeline(log);
         }
     }
 

@@ -31,7 +31,8 @@ public final class BackupWait {
             status = backups.status();
         }
         BackupSummary last = status.last();
-        if (status.failure() != null) {
+        if (status.failure() != null
+                && (status.failedDestination() == null || status.destination().equals(status.failedDestination()))) {
             throw failed("the backup failed: " + status.failure());
         }
         if (last == null || last.equals(before)) {

@@ -105,7 +105,12 @@ public final class Examination {
 
     static Finding backup(BackupAdmin.BackupStatus status, Instant now) {
         if (status.failure() != null) {
-            return Finding.fail("backup", status.failure(), "fix backup.destination, then run 'tern backup'");
+            return Finding.fail(
+                    "backup",
+                    status.failure(),
+                    status.failedDestination() == null || status.destination().equals(status.failedDestination())
+                            ? "fix backup.destination, then run 'tern backup'"
+                            : "fix the cause, then run 'tern backup " + status.failedDestination() + "' again");
         }
         BackupAdmin.BackupSummary last = status.last();
         if (last == null) {

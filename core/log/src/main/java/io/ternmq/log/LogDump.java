@@ -80,6 +80,12 @@ public final class LogDump implements AutoCloseable {
         return new LogDump(segments, new EntryScan(LogIdProbe.of(segments, 0), unread));
     }
 
+    /** Like {@link #open(LogDirectory)}, for a log whose id is known. */
+    public static LogDump open(LogDirectory directory, long logId) throws IOException {
+        FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
+        return new LogDump(segments, new EntryScan(logId, new UnreadablePages(UnreadablePages.COUNT_MAX)));
+    }
+
     /** Visits the log, starting with the first entry at or after the position. */
     public void visit(long fromPosition, Visitor visitor) throws IOException {
         ChainLink expected = ChainLink.FIRST;

@@ -2,7 +2,9 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 
 /** Writes settings into the log of a shard that is not running. */
@@ -14,7 +16,15 @@ public final class OfflineSettings {
      * reuses the previous entry's timestamp, so that the time since then still counts as downtime.
      */
     public static void put(CommitLog log, SettingKey key, String value) {
-        SettingPut record = new SettingPut(key, value);
+        append(log, new SettingPut(key, value));
+    }
+
+    /** Deletes a setting, under the conditions of {@link #put}. */
+    public static void delete(CommitLog log, SettingKey key) {
+        append(log, new SettingDeleted(key));
+    }
+
+    private static void append(CommitLog log, ControlRecord record) {
         RecordOutput payload = new RecordOutput();
         record.encode(payload);
         log.beginBatch(log.lastTimeMs());

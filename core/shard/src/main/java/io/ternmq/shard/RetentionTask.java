@@ -13,6 +13,7 @@ import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.LogPace;
 import io.ternmq.shard.retention.PeerGroups;
+import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
@@ -244,6 +245,25 @@ class TransactionTest {
                 .containsExactly("orders");
         assertThat(shard.end(half, Verdict.COMMIT).errorCode).isEqualTo(ErrorCode.DECIDED_OTHERWISE);
         assertThat(shard.read("orders")).isEmpty();
+    }
+
+    @Test
+    void aRestoredHalfMessageIsNotGivenUpDuringTheHold() {
+        shard.prepare("orders", "restored");
+        long nowMs = shard.clock.time();
+        RetentionHold.settings(nowMs, shard.log().endPosition(), nowMs + 3L * CHECKS_MAX * INTERVAL_MS)
+                .forEach((key, value) -> shard.<String>tell(outcome -> StateCommands.putSetting(key, value, outcome)));
+        shard.prepare("orders", "new");
+
+        for (int i = 0; i < 3 * CHECKS_MAX; i++) {
+            shard.advance(INTERVAL_MS);
+        }
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("new");
+
+        for (int i = 0; i <= CHECKS_MAX; i++) {
+            shard.advance(INTERVAL_MS);
+        }
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("new", "restored");
     }
 
     @Test

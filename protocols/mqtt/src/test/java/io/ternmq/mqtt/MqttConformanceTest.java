@@ -28,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.WireClient.Props;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.RetentionHold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -553,6 +555,32 @@ class MqttConformanceTest {
         expectAgain(second, begun);
         Packet lasts = second.expect(PUBLISH);
         assertThat(lasts.payload() + " " + lasts.property(EXPIRY)).isEqualTo("lasts 70");
+    }
+
+    @Test
+    void restoredSessionsAndMessagesOutlastTheHold(@TempDir Path folder) throws IOException {
+        try (var restored = new WireScene(folder)) {
+            for (String clientId : List.of("early", "late")) {
+                restored.socket(5)
+                        .connect(0, 0, props(0x11, 60L), clientId)
+                        .accepted()
+                        .subscribed(topic, 1)
+                        .disconnect();
+            }
+            restored.client(5).store(QOS_1, topic, props(EXPIRY, 60L), "held");
+            restored.server.stopServing();
+            long nowMs = restored.server.broker().timeMs();
+            RetentionHold.settings(nowMs, 0, nowMs + 3_600_000)
+                    .forEach((key, value) ->
+                            restored.server.<String>commit(outcome -> StateCommands.putSetting(key, value, outcome)));
+            restored.server.startServing();
+
+            restored.advanceAndSweep(1_800);
+            assertThat(restored.session(5, "early").take().payload()).isEqualTo("held");
+
+            restored.advanceAndSweep(1_801);
+            restored.session(5, "late").ping();
+        }
     }
 
     @Test

@@ -60,6 +60,9 @@ final class BackupCommand extends QueueCommand {
             description = "afterwards, delete all but this server's newest N backups in DEST (default: keep all)")
     private @Nullable Integer keep;
 
+    @Option(names = "--add-history", description = "write to DEST although it holds only backups of other servers")
+    private boolean addsHistory;
+
     BackupCommand(CommandContext context) {
         super(context);
     }
@@ -67,6 +70,9 @@ final class BackupCommand extends QueueCommand {
     @Override
     public Integer call() throws IOException {
         if (destination == null) {
+            if (addsHistory) {
+                throw new UsageException("--add-history: without DEST (expected: DEST)");
+            }
             if (rate != null || keep != null) {
                 throw new UsageException(
                         "--rate, --keep: without DEST (expected: DEST; the server uses backup.rate and backup.keep)");
@@ -85,8 +91,9 @@ final class BackupCommand extends QueueCommand {
         try (var signal = new StopSignal()) {
             signal.setExitStatus(ExitStatus.FAILED);
             signal.onStop(pacer::stop);
-            return run(
-                    (admin, progress) -> new BackupWriter(admin, store, pacer, progress).run(keep == null ? 0 : keep));
+            return run((admin, progress) -> new BackupWriter(admin, store, pacer, progress)
+                    .addingHistory(addsHistory)
+                    .run(keep == null ? 0 : keep));
         }
     }
 
@@ -121,7 +128,9 @@ final class BackupCommand extends QueueCommand {
             out.println("Backup " + backup.id() + " is in " + backup.destination()
                     + (destination == null ? ", written by the server" : "") + ": " + BackupText.size(backup.bytes())
                     + ", of which " + BackupText.size(backup.copiedBytes()) + " were new");
-            out.println("It restores any time from " + backup.earliest() + " to " + backup.time());
+            out.println(
+                    "It " + (backup.history() == null ? "" : "belongs to the history " + backup.history() + ", and ")
+                            + "restores any time from " + backup.earliest() + " to " + backup.time());
             if (!result.pruned().isEmpty()) {
                 out.println("Deleted " + String.join(", ", result.pruned()));
             }

@@ -8,6 +8,7 @@ import io.ternmq.node.backup.BackupSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "prune",
         description = {
-            "Deletes all but the newest backups, whichever server they are of, and the files that no backup needs."
+            "Deletes all but the newest backups of each history, and the files that no backup needs."
                     + " Needs no server.",
             "With --json it prints an object: deleted."
         },
@@ -28,14 +29,20 @@ final class BackupPruneCommand extends LeafCommand {
     @Option(names = "--keep", paramLabel = "N", required = true, description = "the number of backups to keep")
     private int keep;
 
+    @Option(
+            names = "--history",
+            paramLabel = "HISTORY",
+            description = "only this history; with --keep 0, delete all its backups")
+    private @Nullable String history;
+
     BackupPruneCommand(CommandContext context) {
         super(context);
     }
 
     @Override
     public Integer call() throws IOException {
-        Ranges.check("--keep", keep, 1, BackupSettings.KEEP_MAX);
-        List<String> deleted = new BackupCatalog(BackupText.store(destination, context)).prune(keep);
+        Ranges.check("--keep", keep, history == null ? 1 : 0, BackupSettings.KEEP_MAX);
+        List<String> deleted = new BackupCatalog(BackupText.store(destination, context)).prune(keep, history);
         String text = "Deleted " + (deleted.isEmpty() ? "no backup" : String.join(", ", deleted));
         return printResult(Map.of("deleted", deleted), text);
     }

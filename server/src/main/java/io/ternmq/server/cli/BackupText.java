@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 final class BackupText {
-    static final String FIELDS = "id, destination, time, earliest, shards, bytes, copiedBytes, corrupt, needsKey";
+    static final String FIELDS =
+            "id, destination, time, earliest, shards, bytes, copiedBytes, corrupt, needsKey, history, damaged";
     static final String STORE = "a directory on this machine, or s3+https://HOST/BUCKET/PREFIX";
 
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
@@ -40,7 +42,7 @@ final class BackupText {
 
     /** Prints the backups with their problems, and returns the exit status. */
     static int print(List<Checked> backups, boolean json, CommandContext context) {
-        var table = new TextTable("ID", "RESTORES FROM", "TO", "SHARDS", "SIZE", "COPIED", "");
+        var table = new TextTable("ID", "HISTORY", "RESTORES FROM", "TO", "SHARDS", "SIZE", "COPIED", "");
         List<Map<String, Object>> objects = new ArrayList<>();
         for (Checked checked : backups) {
             BackupSummary backup = checked.summary();
@@ -48,16 +50,17 @@ final class BackupText {
             fields.put("problems", checked.problems());
             objects.add(fields);
             if (backup == null) {
-                table.row(checked.id(), "", "", "", "", "", "unreadable");
+                table.row(checked.id(), "", "", "", "", "", "", "unreadable");
             } else {
                 table.row(
                         backup.id(),
+                        Objects.requireNonNullElse(backup.history(), ""),
                         backup.earliest(),
                         backup.time(),
                         backup.shards(),
                         size(backup.bytes()),
                         size(backup.copiedBytes()),
-                        !checked.problems().isEmpty() ? "corrupt" : backup.corrupt() ? "of a corrupt log" : "");
+                        backup.damaged() ? "damaged" : backup.corrupt() ? "of a corrupt log" : "");
             }
         }
         if (json) {

@@ -3,23 +3,28 @@ package io.ternmq.server.cli;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.cli.Amounts;
 import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
+import io.ternmq.cli.QueueCommand;
 import io.ternmq.cli.TimeArgument;
+import io.ternmq.cli.TopicRecovery;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.node.backup.BackupStore;
 import io.ternmq.node.backup.Restore;
 import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,20 +36,53 @@ import picocli.CommandLine.Parameters;
             "Creates a data directory from a backup, optionally as it was at an earlier time. A server, the first node"
                     + " of a new cluster or an embedded queue can use it. Never overwrites data; repeat the command"
                     + " after an interruption. Needs no server.",
-            "With --json it prints an object: backup, until, shards, retentionHeldUntil, corruption."
+            "With --topic, it instead appends that topic's messages to the running server at --connect, except those that it still has.",
+            "With --json it prints an object: backup, history, until, shards, corruption, warnings; for --data also newHistory, retentionHeldUntil, alertsSilenced; for --topic also topic, messages, missing."
         },
         footer = {
             "  tern restore /mnt/backups/tern --data restored",
-            "  tern restore /mnt/backups/tern --data restored --until '10m ago'"
+            "  tern restore /mnt/backups/tern --data restored --until '10m ago'",
+            "  tern restore /mnt/backups/tern --topic orders --until '10m ago' --connect host:9876"
         })
-final class RestoreCommand extends LeafCommand {
+final class RestoreCommand extends QueueCommand {
+    private static final String SCRATCH = "tern-restore-";
     private static final Duration HOLD_MAX = Duration.ofDays(3_650);
 
     @Parameters(paramLabel = "SOURCE", description = BackupText.STORE)
     private String source = "";
 
-    @Option(names = "--data", paramLabel = "DIR", required = true, description = "a new or empty directory")
-    private Path data = Path.of("");
+    @Option(names = "--data", paramLabel = "DIR", description = "a new or empty directory")
+    private @Nullable Path data;
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "recover this topic into a running server, or into --connect file:DIR")
+    private @Nullable String topic;
+
+    @Option(names = "--as", paramLabel = "TOPIC", description = "with --topic, recover it under this name")
+    private @Nullable String newName;
+
+    @Option(
+            names = "--work-dir",
+            paramLabel = "DIR",
+            description =
+                    "with --topic, where the whole backup is unpacked meanwhile (default: the temporary directory)")
+    private @Nullable Path workDirectory;
+
+    @Option(
+            names = "--history",
+            paramLabel = "HISTORY",
+            description = "whose backups to use, as 'tern backup list' shows; needed if SOURCE has several")
+    private @Nullable String history;
+
+    @Option(names = "--salvage", description = "go on without the data that is corrupt or missing, and list it")
+    private boolean isSalvage;
+
+    @Option(
+            names = "--log-time",
+            description = "--until is a timestamp of the server's log, which is ahead if its clock once was")
+    private boolean isLogTime;
 
     @Option(
             names = "--until",
@@ -79,28 +117,99 @@ final class RestoreCommand extends LeafCommand {
 
     @Override
     public Integer call() throws IOException {
+        checkOptions();
         long nowMs = context.clock().time();
-        long untilMs = until == null ? Restore.EVERYTHING : TimeArgument.past("--until", until, nowMs);
+        long untilMs = until == null
+                ? Restore.EVERYTHING
+                : isLogTime
+                        ? TimeArgument.unbounded("--until", until, nowMs)
+                        : TimeArgument.past("--until", until, nowMs);
         long holdUntilMs = nowMs
                 + Amounts.duration("--hold", hold, Duration.ZERO, HOLD_MAX).toMillis();
-        Restore restore = Restore.of(BackupText.store(source, context), id, untilMs);
+        BackupStore store = BackupText.store(source, context);
+        Restore restore = Restore.of(store, new Restore.Request(history, id, untilMs, isLogTime, nowMs))
+                .salvaging(isSalvage);
+        Instant time = until == null ? restore.backup().time() : Instant.ofEpochMilli(untilMs);
+        if (topic != null) {
+            return recover(restore, topic, time);
+        }
+        Path directory = Objects.requireNonNull(data);
+        print(restore, directory, time, holdUntilMs, write(restore, directory, key(restore), holdUntilMs));
+        return ExitStatus.OK;
+    }
+
+    private void checkOptions() {
+        if ((data == null) == (topic == null)) {
+            throw new UsageException(
+                    "--data, --topic: " + (data == null ? "neither" : "both") + " (expected: one of them)");
+        }
+        if (topic == null && (newName != null || workDirectory != null || server.isConnectGiven())) {
+            throw new UsageException("--as, --work-dir, --connect: without --topic (expected: --topic TOPIC)");
+        }
+        if (isLogTime && until == null) {
+            throw new UsageException("--log-time: without --until (expected: --until TIME)");
+        }
+    }
+
+    /** Returns what is missing. */
+    private List<String> write(Restore restore, Path directory, byte[] key, long holdUntilMs) throws IOException {
         var line = new ProgressLine(context.console(), context.nanoClock());
         String total = BackupText.size(restore.backup().bytes());
-        List<String> corruption;
+        List<String> missing;
         try {
-            corruption = restore.into(
-                    data,
+            missing = restore.into(
+                    directory,
                     new Restore.Options(
-                            key(restore),
+                            key,
                             holdUntilMs,
                             context.clock(),
                             bytes -> line.show(() -> BackupText.size(bytes) + " of at most " + total)));
         } finally {
             line.clear();
         }
-        BackupSummary backup = restore.backup();
-        print(backup, until == null ? backup.time() : Instant.ofEpochMilli(untilMs), holdUntilMs, corruption);
-        return ExitStatus.OK;
+        restore.warnings().forEach(context.err()::println);
+        missing.forEach(loss -> context.err().println("Missing: " + loss));
+        return missing;
+    }
+
+    private int recover(Restore restore, String name, Instant time) throws IOException {
+        String target = Objects.requireNonNullElse(newName, name);
+        try (var recovery = new TopicRecovery(context, server, name, target)) {
+            Path scratch = workDirectory == null
+                    ? Files.createTempDirectory(SCRATCH)
+                    : Files.createTempDirectory(workDirectory, SCRATCH);
+            try {
+                long holdUntilMs = context.clock().time() + HOLD_MAX.toMillis();
+                Map<String, Object> fields =
+                        fields(restore, time, write(restore.withoutSchedules(), scratch, new byte[0], holdUntilMs));
+                TopicRecovery.Result result =
+                        recovery.from(IntStream.range(0, restore.backup().shards())
+                                .mapToObj(number -> Restore.shardDirectory(scratch, number))
+                                .toList());
+                fields.put("topic", target);
+                fields.put("messages", result.messages());
+                fields.put("missing", result.missing());
+                int unused = printResult(
+                        fields,
+                        "Topic " + target + " has " + (result.messages() - result.missing()) + " of the "
+                                + result.messages() + " messages that " + name + " had at " + time + ", from backup "
+                                + restore.backup().id());
+                return result.missing() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
+            } finally {
+                Restore.deleteTree(scratch);
+            }
+        }
+    }
+
+    private static Map<String, Object> fields(Restore restore, Instant time, List<String> missing) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("backup", restore.backup().id());
+        fields.put("history", String.valueOf(restore.backup().history()));
+        fields.put("until", time.toString());
+        fields.put("shards", restore.backup().shards());
+        fields.put("corruption", missing);
+        fields.put("warnings", restore.warnings());
+        return fields;
     }
 
     private byte[] key(Restore restore) {
@@ -124,30 +233,35 @@ final class RestoreCommand extends LeafCommand {
         return key;
     }
 
-    private void print(BackupSummary backup, Instant time, long holdUntilMs, List<String> corruption) {
+    private void print(Restore restore, Path directory, Instant time, long holdUntilMs, List<String> missing) {
+        BackupSummary backup = restore.backup();
         PrintWriter out = context.out();
-        corruption.forEach(problem -> context.err().println("The backed-up log was corrupt: " + problem));
         if (common.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("backup", backup.id());
-            fields.put("until", time.toString());
-            fields.put("shards", backup.shards());
+            Map<String, Object> fields = fields(restore, time, missing);
+            fields.put("newHistory", restore.newHistory());
+            fields.put("alertsSilenced", restore.hasSilencedAlerts());
             fields.put("retentionHeldUntil", Instant.ofEpochMilli(holdUntilMs).toString());
-            fields.put("corruption", corruption);
+
             out.println(JsonText.line(fields));
             return;
         }
         boolean isSharded = backup.shards() > 1;
-        out.println("Restored " + data + " as of " + time + ", from backup " + backup.id());
+        out.println("Restored " + directory + " as of " + time + ", from backup " + backup.id()
+                + (missing.isEmpty() ? "" : ", without what is listed as missing"));
         out.println("No message expires before " + Instant.ofEpochMilli(holdUntilMs)
                 + "; then the new server's retention settings apply");
         if (backup.needsKey() && keyFile == null) {
             out.println("Without the old access.key, users' secrets and alert channels cannot be decrypted");
         }
+        if (restore.hasSilencedAlerts()) {
+            out.println("Alerts are silenced. Once this server replaces the old one, run: tern alert delete silence "
+                    + Restore.SILENCE_ID);
+        }
+        out.println("Its backups will belong to the new history " + restore.newHistory());
         out.println("If the old server still runs, give the new one another backup.destination, or none");
         out.println("Start one server, or the first node of a new cluster whose other nodes are empty:");
-        out.println("  tern server --data " + data + (isSharded ? " --set server.shards=" + backup.shards() : ""));
-        out.println("  tern server --data " + data + " --cluster HOST:PORT,..."
+        out.println("  tern server --data " + directory + (isSharded ? " --set server.shards=" + backup.shards() : ""));
+        out.println("  tern server --data " + directory + " --cluster HOST:PORT,..."
                 + (isSharded ? " --set cluster.shards=" + backup.shards() : ""));
     }
 }

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, verifies and prunes the backups of a store. Not thread-safe. */
@@ -24,7 +27,7 @@ public final class BackupCatalog {
      * A backup in the store.
      *
      * @param summary null if its manifest cannot be read
-     * @param problems why it cannot be restored
+     * @param problems its missing and corrupt files
      */
     public record Checked(String id, @Nullable BackupSummary summary, List<String> problems) {}
 
@@ -32,9 +35,17 @@ public final class BackupCatalog {
         this.store = store;
     }
 
-    /** Returns the backups, newest first. Reads only their manifests. */
+    /** Returns the backups, newest first, with the files that are missing or marked as corrupt. Reads only manifests. */
     public List<Checked> list() throws IOException {
-        return check(BackupManifest.ids(store), manifest -> List.of());
+        List<String> ids = BackupManifest.ids(store);
+        Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+        Set<String> marked = Set.copyOf(CorruptPieces.marked(stored.keySet()));
+        return check(
+                ids,
+                manifest -> manifest.pieces()
+                        .filter(piece -> !piece.isIn(stored) || marked.contains(piece.name()))
+                        .map(piece -> piece.name() + (stored.containsKey(piece.name()) ? " is corrupt" : " is missing"))
+                        .toList());
     }
 
     /**
@@ -108,8 +119,10 @@ public final class BackupCatalog {
         List<Checked> all = new ArrayList<>();
         for (String id : ids) {
             try {
-                BackupManifest manifest = BackupManifest.read(store, id);
-                all.add(new Checked(id, manifest.summary(store), problems.apply(manifest)));
+                List<String> found = new ArrayList<>();
+                BackupManifest manifest = BackupManifest.read(store, id, found::add);
+                found.addAll(problems.apply(manifest));
+                all.add(new Checked(id, manifest.summary(store, !found.isEmpty()), found));
             } catch (IOException e) {
                 all.add(new Checked(id, null, List.of(String.valueOf(e.getMessage()))));
             }
@@ -117,41 +130,78 @@ public final class BackupCatalog {
         return all;
     }
 
-    /** Deletes all but the newest backups, and the files that no backup needs. Returns the deleted ids. */
-    @SuppressWarnings("try") // the resource is only held, as a lock
+    /** Deletes all but the newest backups of each history, and the files that no backup needs. Returns the deleted ids. */
     public List<String> prune(int keep) throws IOException {
+        return prune(keep, null);
+    }
+
+    /**
+     * Like {@link #prune(int)}, for one history.
+     *
+     * @param keep 0 deletes all backups of the history
+     * @param history its name; null for all
+     */
+    @SuppressWarnings("try") // the resource is only held, as a lock
+    public List<String> prune(int keep, @Nullable String history) throws IOException {
         List<String> unused = select(store, null);
+        if (history != null) {
+            Set<String> known = new TreeSet<>();
+            list().stream()
+                    .flatMap(backup -> Stream.ofNullable(backup.summary()))
+                    .forEach(backup -> known.add(backup.history()));
+            if (!known.contains(history)) {
+                throw new IOException("history: " + history + " (expected: one of " + String.join(", ", known) + ")");
+            }
+        }
         try (Closeable lock = store.lock()) {
-            return prune(keep, null);
+            return pruneLocked(
+                    keep,
+                    manifest -> history == null || manifest.history().name().equals(history));
         }
     }
 
     /**
      * Deletes old backups; the caller must hold the lock. Manifests are deleted first, so an interruption leaves only
-     * unused files.
+     * unused files. Each history is counted separately, so that a server that has lost its data does not push out the
+     * backups that still have it. A corrupt manifest is deleted once it is older than all that are to be kept.
      *
-     * @param keep the number of intact backups to keep; 0 keeps all
-     * @param series the series to prune, or null for all. Other series are kept, so that a server that has lost its
-     *     data does not push out the backups that still have it.
-     * @throws IOException if a manifest cannot be read, since the files that it needs are then unknown
+     * @param keep the number of intact backups to keep
+     * @throws IOException if a manifest that may be sound cannot be read, since the files that it needs are then unknown
      */
-    List<String> prune(int keep, @Nullable String series) throws IOException {
+    List<String> pruneLocked(int keep, Predicate<BackupManifest> isSelected) throws IOException {
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
         Set<String> unneeded = new HashSet<>(stored.keySet());
         unneeded.removeIf(name -> !BackupPiece.isName(name));
         List<String> marked = CorruptPieces.marked(stored.keySet());
         marked.forEach(stored::remove);
         List<String> expired = new ArrayList<>();
-        int count = 0;
+        Set<String> ofExpired = new HashSet<>();
+        Map<BackupHistory, Integer> counts = new HashMap<>();
+        boolean keepsCorrupt = false;
         for (String id : BackupManifest.ids(store)) {
-            BackupManifest manifest = BackupManifest.read(store, id);
-            boolean isOfSeries = series == null || manifest.series().equals(series);
-            if (isOfSeries && keep > 0 && count >= keep) {
+            BackupManifest manifest;
+            try {
+                manifest = BackupManifest.read(store, id);
+            } catch (CorruptFileException corrupt) {
+                if (!counts.isEmpty() && counts.values().stream().allMatch(count -> count >= keep)) {
+                    expired.add(id);
+                } else {
+                    keepsCorrupt = true;
+                }
+                continue;
+            }
+            if (isSelected.test(manifest) && counts.getOrDefault(manifest.history(), 0) >= keep) {
                 expired.add(id);
+                manifest.pieces().forEach(piece -> ofExpired.add(piece.name()));
             } else {
-                count += isOfSeries && manifest.isIntact(stored) ? 1 : 0;
+                if (isSelected.test(manifest)) {
+                    counts.merge(manifest.history(), manifest.isIntact(stored) ? 1 : 0, Integer::sum);
+                }
                 manifest.pieces().forEach(piece -> unneeded.remove(piece.name()));
             }
+        }
+        if (keepsCorrupt) { // the files that no readable manifest names may be its own
+            unneeded.retainAll(ofExpired);
         }
         for (String name : marked) {
             if (unneeded.contains(name)) {
@@ -159,6 +209,7 @@ public final class BackupCatalog {
             }
         }
         store.delete(expired.stream().map(BackupManifest::name).toList());
+        unneeded.addAll(BackupManifest.orphanedCopies(store));
         store.delete(unneeded);
         return expired;
     }

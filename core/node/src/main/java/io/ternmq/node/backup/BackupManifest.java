@@ -2,8 +2,10 @@ package io.ternmq.node.backup;
 
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists everything that one backup consists of. It is written last, so a backup exists once its manifest does.
- * The file is {@code backup-ID.manifest}, where the id is the UTC time. Its lines name the {@link BackupPiece}s:
+ * The file is {@code backup-ID.manifest}, where the id is the UTC time. A second file,
+ * {@code backup-ID.manifest-copy}, stands in if the first is corrupt. Older versions ignore further words on a line.
+ * The lines name the {@link BackupPiece}s:
  * <pre>
  *   ternmq-backup 1
  *   backup ID SERIES KEY_FINGERPRINT COPIED_BYTES [RESTORE_ID]   the fingerprint is "-" without a key
- *   shard LOG_ID TIME_MS LAST_ENTRY_POSITION ITS_CHECKSUM        for each shard, followed by:
+ *   shard LOG_ID TIME_MS LAST_ENTRY_POSITION ITS_CHECKSUM [CLOCK] for each shard, followed by:
  *   base POSITION LOG_START EARLIEST_TIME_MS                     a checkpoint; position 0 is the empty state
  *   checkpoint PIECE
  *   segment PIECE [corrupt]                                      a piece that begins a segment
@@ -36,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param series the id of the first backup in this unbroken history of the logs
- * @param restoreId see {@link Restore#ID}; empty if the server was never restored
+ * @param restoreId see {@link BackupHistory}
  * @param keyFingerprint empty if the logs hold no secrets
  * @param shards by number
  */
@@ -48,6 +54,7 @@ record BackupManifest(
     static final int BYTES_MAX = 64 * 1024 * 1024;
 
     private static final String SUFFIX = ".manifest";
+    private static final String COPY_SUFFIX = "-copy";
     private static final String HEAD = "ternmq-backup 1";
     private static final String END = "checksum ";
     private static final String NO_KEY = "-";
@@ -66,11 +73,13 @@ record BackupManifest(
     /**
      * The backup of one shard.
      *
-     * @param timeMs when its log was pinned
+     * @param timeMs the log time when its log was pinned
+     * @param clock converts the log times of the image
      * @param bases the starting points for replay, sorted by position; at least one
      * @param log the pieces of the log, sorted by position
      */
-    record ShardImage(long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log) {
+    record ShardImage(
+            long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log, ClockHistory clock) {
         /**
          * Returns the newest replay starting point (base) that allows a restore to the given time. If none does,
          * returns the oldest one.
@@ -120,9 +129,52 @@ record BackupManifest(
                 .toList();
     }
 
-    /** Returns the time up to which the backup has all data of every shard. */
+    /** Returns the copies among the files that have lost their manifest. */
+    static List<String> orphanedCopies(BackupStore store) throws IOException {
+        Set<String> files = store.list(PREFIX).keySet();
+        return files.stream()
+                .filter(file -> file.endsWith(COPY_SUFFIX))
+                .filter(file -> {
+                    String original = file.substring(0, file.length() - COPY_SUFFIX.length());
+                    return NAME.matcher(original).matches() && !files.contains(original);
+                })
+                .toList();
+    }
+
+    /** Returns what is known of a backup whose manifest cannot be read. */
+    static BackupSummary unreadable(BackupStore store, String id) {
+        Instant time = ID.parse(id, Instant::from);
+        return new BackupSummary(id, store.location(), time, time, 0, 0, 0, false, false, null, true);
+    }
+
+    BackupHistory history() {
+        return new BackupHistory(shards.get(0).logId, restoreId);
+    }
+
+    /** Returns a copy without the lists of log files, for comparing many backups in little memory. */
+    BackupManifest withoutLog() {
+        return new BackupManifest(
+                id,
+                series,
+                restoreId,
+                keyFingerprint,
+                copiedBytes,
+                shards.stream()
+                        .map(shard -> new ShardImage(
+                                shard.logId, shard.timeMs, shard.tail, shard.bases, List.of(), shard.clock))
+                        .toList());
+    }
+
+    /** Returns the system time up to which the backup has all data of every shard. */
     long timeMs() {
-        return shards.stream().mapToLong(ShardImage::timeMs).min().orElseThrow();
+        return timeMs(shards);
+    }
+
+    static long timeMs(List<ShardImage> shards) {
+        return shards.stream()
+                .mapToLong(shard -> shard.clock.clockMs(shard.timeMs))
+                .min()
+                .orElseThrow();
     }
 
     /**
@@ -130,7 +182,10 @@ record BackupManifest(
      * such time exists.
      */
     long earliestMs() {
-        return shards.stream().mapToLong(ShardImage::earliestMs).max().orElseThrow();
+        return shards.stream()
+                .mapToLong(shard -> shard.clock.clockMs(shard.earliestMs()))
+                .max()
+                .orElseThrow();
     }
 
     Stream<BackupPiece> pieces() {
@@ -142,7 +197,7 @@ record BackupManifest(
         return shards.stream().noneMatch(ShardImage::isCorrupt) && pieces().allMatch(piece -> piece.isIn(stored));
     }
 
-    BackupSummary summary(BackupStore store) {
+    BackupSummary summary(BackupStore store, boolean isDamaged) {
         return new BackupSummary(
                 id,
                 store.location(),
@@ -152,7 +207,9 @@ record BackupManifest(
                 pieces().mapToLong(BackupPiece::bytes).sum(),
                 copiedBytes,
                 shards.stream().anyMatch(ShardImage::isCorrupt),
-                !keyFingerprint.isEmpty());
+                !keyFingerprint.isEmpty(),
+                history().name(),
+                isDamaged);
     }
 
     void write(BackupStore store) throws IOException {
@@ -161,7 +218,13 @@ record BackupManifest(
         String key = keyFingerprint.isEmpty() ? NO_KEY : keyFingerprint;
         line(text, "backup", id, series, key, copiedBytes + (restoreId.isEmpty() ? "" : " " + restoreId));
         for (ShardImage shard : shards) {
-            line(text, "shard", Long.toHexString(shard.logId), shard.timeMs, shard.tail.position, shard.tail.checksum);
+            line(
+                    text,
+                    "shard",
+                    Long.toHexString(shard.logId),
+                    shard.timeMs,
+                    shard.tail.position,
+                    (shard.tail.checksum + " " + shard.clock.text()).strip());
             for (StoredBase base : shard.bases) {
                 line(text, "base", base.position, base.startPosition, base.timeMs);
                 base.pieces.forEach(piece -> line(text, "checkpoint", piece.name()));
@@ -178,6 +241,7 @@ record BackupManifest(
         if (bytes.length > BYTES_MAX) {
             throw new IOException("manifest: " + bytes.length + " bytes (expected: at most " + BYTES_MAX + ")");
         }
+        store.put(name(id) + COPY_SUFFIX, bytes, bytes.length);
         store.put(name(id), bytes, bytes.length);
     }
 
@@ -192,10 +256,29 @@ record BackupManifest(
 
     /** @throws IOException if the manifest is missing, corrupt or of a newer format */
     static BackupManifest read(BackupStore store, String id) throws IOException {
-        String text = new String(store.get(name(id), BYTES_MAX), StandardCharsets.ISO_8859_1);
+        return read(store, id, problem -> {});
+    }
+
+    /** @param damage told if the manifest is corrupt, but its copy could be read */
+    static BackupManifest read(BackupStore store, String id, Consumer<String> damage) throws IOException {
+        try {
+            return readFile(store, id, name(id));
+        } catch (CorruptFileException corrupt) {
+            try {
+                BackupManifest copy = readFile(store, id, name(id) + COPY_SUFFIX);
+                damage.accept(corrupt.getMessage() + "; its copy is used");
+                return copy;
+            } catch (NoSuchFileException | CorruptFileException noCopy) {
+                throw corrupt;
+            }
+        }
+    }
+
+    private static BackupManifest readFile(BackupStore store, String id, String file) throws IOException {
+        String text = new String(store.get(file, BYTES_MAX), StandardCharsets.ISO_8859_1);
         String body = text.substring(0, Math.max(0, text.lastIndexOf(END)));
         if (!text.substring(body.length()).equals(END + checksum(body) + "\n")) {
-            throw new IOException(name(id) + " is corrupt");
+            throw new CorruptFileException(file + " is corrupt");
         }
         if (!body.startsWith(HEAD + "\n")) {
             throw new IOException(name(id) + ": an unknown format (expected: '" + HEAD + "'; a newer TernMQ wrote it)");
@@ -225,7 +308,8 @@ record BackupManifest(
                             Long.parseLong(words[2]),
                             new Tail(Long.parseLong(words[3]), Long.parseLong(words[4])),
                             new ArrayList<>(),
-                            new ArrayList<>()));
+                            new ArrayList<>(),
+                            ClockHistory.parse(words.length > 5 ? words[5] : null)));
                 case "base" ->
                     last(shards)
                             .bases

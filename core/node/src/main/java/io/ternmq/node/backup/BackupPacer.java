@@ -51,4 +51,8 @@ public final class BackupPacer {
             throw new InterruptedIOException("interrupted");
         }
     }
+
+    long nowMs() {
+        return clock.time();
+    }
 }

@@ -2,6 +2,7 @@ package io.ternmq.node.backup;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -88,11 +89,20 @@ record BackupPiece(String owner, long position, int bytes, int checksum, boolean
         try {
             content = store.get(name(), BYTES_MAX);
         } catch (NoSuchFileException e) {
-            throw new IOException(name() + " is missing", e);
+            throw new CorruptFileException(name() + " is missing");
         }
         if (!matches(content)) {
-            throw new IOException(name() + " is corrupt");
+            throw new CorruptFileException(name() + " is corrupt");
         }
         return content;
+    }
+
+    /** Returns what is left of the content, with zeros in place of what is missing. */
+    byte[] readRemains(BackupStore store) throws IOException {
+        try {
+            return Arrays.copyOf(store.get(name(), BYTES_MAX), bytes);
+        } catch (NoSuchFileException | CorruptFileException lost) {
+            return new byte[bytes];
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.node.backup;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupProgress;
 import io.ternmq.admin.BackupAdmin.BackupStatus;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
@@ -8,13 +9,16 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.backup.BackupManifest.ShardImage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +26,16 @@ import org.jspecify.annotations.Nullable;
  * last. Until then the store's other backups are untouched. Not thread-safe; blocks on the server and the store.
  */
 public final class BackupWriter {
+    private static final long REPORT_MS = TimeUnit.MINUTES.toMillis(1);
+
     private final ServerAdmin source;
     private final BackupStore store;
     private final BackupPacer pacer;
     private final Consumer<BackupProgress> progress;
     private final List<Runnable> confirmations = new ArrayList<>();
+    private boolean mayAddHistory;
+    private boolean acceptsReports;
+    private long reportedMs;
 
     /**
      * The outcome.
@@ -46,20 +55,81 @@ public final class BackupWriter {
         this.progress = progress;
     }
 
+    /** Allows the backup although the store holds only backups of other servers. */
+    public BackupWriter addingHistory(boolean isAllowed) {
+        mayAddHistory = isAllowed;
+        return this;
+    }
+
     /**
-     * Writes the backup, prunes older ones of the same series, and records it in the server.
+     * Writes the backup, prunes older ones of the same series, and records it, or its failure, in the server.
      *
      * @param keep 0 for all
      * @throws AdminException if the server rejects the caller or stays unavailable
      */
-    @SuppressWarnings("try") // the resource is only held, as a lock
     public Result run(int keep) throws IOException {
         // Called first, so that an engine without backup support fails before any file is created.
         BackupStatus status = source.backups().status();
         confirmations.clear();
+        acceptsReports = status.history() != null;
+        report(null);
+        try {
+            Result result = write(status, keep);
+            if (result.warning() != null) {
+                report("backup " + result.backup().id() + " exists, but " + result.warning());
+            }
+            return result;
+        } catch (IOException | RuntimeException e) {
+            report(reason(e));
+            throw e;
+        }
+    }
+
+    static String reason(Exception failure) {
+        return failure instanceof InterruptedIOException
+                ? "it was stopped"
+                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    private void report(@Nullable String failure) {
+        reportedMs = pacer.nowMs();
+        try {
+            if (acceptsReports) {
+                source.backups().report(store.location(), failure);
+            }
+        } catch (RuntimeException unreachable) {
+            // The backup must go on, or fail with its own reason. The server notices when the reports stop.
+        }
+    }
+
+    private void onProgress(BackupProgress now) {
+        if (Math.abs(pacer.nowMs() - reportedMs) >= REPORT_MS) {
+            report(null);
+        }
+        progress.accept(now);
+    }
+
+    /** An older server tells its cluster id only with a pin. */
+    private BackupHistory history(BackupStatus status) {
+        String restoreId = Objects.requireNonNullElse(status.restoreId(), "");
+        if (status.history() != null) {
+            return new BackupHistory(BackupHistory.clusterIdOf(status.history()), restoreId);
+        }
+        BackupAdmin.PinnedLog log = source.backups().pin();
+        source.backups().release(log.pin());
+        return new BackupHistory(log.logId(), restoreId);
+    }
+
+    @SuppressWarnings("try") // the resource is only held, as a lock
+    private Result write(BackupStatus status, int keep) throws IOException {
+        BackupHistory history = history(status);
         try (Closeable lock = store.lock()) {
             List<String> warnings = new ArrayList<>();
-            BackupManifest manifest = copy(Objects.requireNonNullElse(status.restoreId(), ""), warnings);
+            BackupManifest manifest = copy(history, warnings);
+            if (!manifest.history().equals(history)
+                    || !history(source.backups().status()).equals(history)) {
+                throw new IOException("the server's data was replaced during the backup; take it again");
+            }
             Map<String, Long> stored = store.list(BackupPiece.PREFIX);
             Optional<BackupPiece> lost =
                     manifest.pieces().filter(piece -> !piece.isIn(stored)).findFirst();
@@ -71,10 +141,10 @@ public final class BackupWriter {
         }
     }
 
-    private BackupManifest copy(String restoreId, List<String> warnings) throws IOException {
+    private BackupManifest copy(BackupHistory history, List<String> warnings) throws IOException {
         List<String> brokers = source.shards();
         List<String> ids = BackupManifest.ids(store);
-        BackupManifest previous = previous(ids, restoreId, brokers.size());
+        BackupManifest previous = previous(ids, history, brokers.size());
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
         var corrupt = new CorruptPieces(store, previous);
         corrupt.exclude(stored, pacer);
@@ -89,7 +159,7 @@ public final class BackupWriter {
             var shard = new ShardBackup(
                     source.shard(brokers.get(number)).backups(), number, store, stored, pacer, previous);
             images[number] =
-                    shard.copy((done, total) -> progress.accept(new BackupProgress(step, images.length, done, total)));
+                    shard.copy((done, total) -> onProgress(new BackupProgress(step, images.length, done, total)));
             ShardImage image = images[number];
             confirmations.add(() -> shard.confirm(image));
             continues &= shard.continuesPrevious();
@@ -97,42 +167,58 @@ public final class BackupWriter {
             keyFingerprint = shard.keyFingerprint();
         }
         warnings.addAll(corrupt.settle(stored));
-        long timeMs = Stream.of(images).mapToLong(ShardImage::timeMs).min().orElseThrow();
+        long timeMs = BackupManifest.timeMs(List.of(images));
         String id = BackupManifest.newId(timeMs, ids.isEmpty() ? null : ids.get(0));
         return new BackupManifest(
                 id,
                 previous != null && continues ? previous.series() : id,
-                restoreId,
+                history.restoreId(),
                 keyFingerprint,
                 copiedBytes,
                 List.of(images));
     }
 
     /**
-     * Returns the newest readable backup, if it has the same number of shards. Skips backups with a different restore
-     * id. This keeps the backups of a restored server separate from those of the original server, so that neither
-     * server prunes the other's backups.
+     * Returns the history's newest readable backup, if it has the same number of shards.
+     *
+     * @throws IOException if the store belongs to another server. A server that has lost its disk would otherwise bury
+     *     the backups of its data under empty ones.
      */
-    private @Nullable BackupManifest previous(List<String> ids, String restoreId, int shardCount) {
+    private @Nullable BackupManifest previous(List<String> ids, BackupHistory history, int shardCount)
+            throws IOException {
+        Set<BackupHistory> others = new HashSet<>();
         for (String id : ids) {
             try {
                 BackupManifest manifest = BackupManifest.read(store, id);
-                if (manifest.restoreId().equals(restoreId)) {
+                if (manifest.history().equals(history)) {
                     return manifest.shards().size() == shardCount ? manifest : null;
                 }
+                others.add(manifest.history());
             } catch (IOException unreadable) {
-                // skip this backup; pruning reports the unreadable manifest
+                // skip this backup; pruning deletes or reports the unreadable manifest
             }
+        }
+        if (!mayAddHistory
+                && !others.isEmpty()
+                && others.stream().noneMatch(other -> other.clusterId() == history.clusterId())) {
+            throw new IOException(store.location()
+                    + " holds the backups of another server, or of data that this server has lost (history "
+                    + others.iterator().next().name() + ", not " + history.name()
+                    + "). Restore them, choose another destination, or run"
+                    + " 'tern backup DEST --add-history' once");
         }
         return null;
     }
 
     private Result finish(BackupManifest manifest, int keep, List<String> warnings) {
-        BackupSummary summary = manifest.summary(store);
+        BackupSummary summary = manifest.summary(store, false);
         List<String> pruned = List.of();
         try {
             // Prune nothing after a corrupt backup, because older backups may still have the intact data.
-            pruned = new BackupCatalog(store).prune(summary.corrupt() ? 0 : keep, manifest.series());
+            pruned = new BackupCatalog(store)
+                    .pruneLocked(
+                            summary.corrupt() || keep == 0 ? Integer.MAX_VALUE : keep,
+                            other -> other.series().equals(manifest.series()));
         } catch (IOException e) {
             warnings.add("old backups were not pruned: " + e.getMessage());
         }

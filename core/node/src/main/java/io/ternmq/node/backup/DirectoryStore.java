@@ -1,6 +1,7 @@
 package io.ternmq.node.backup;
 
 import io.ternmq.log.storage.DirectoryLockedException;
+import io.ternmq.log.storage.DirectoryOwner;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -28,6 +29,7 @@ final class DirectoryStore implements BackupStore {
 
     private final Path path;
     private @Nullable LogDirectory directory;
+    private @Nullable DirectoryOwner owner;
 
     DirectoryStore(Path path) {
         this.path = path;
@@ -56,14 +58,33 @@ final class DirectoryStore implements BackupStore {
     @Override
     public Closeable lock() throws IOException {
         try {
+            if (directory == null || Files.isDirectory(path)) {
+                owner = DirectoryOwner.of(path);
+            }
             if (directory == null) {
                 directory = DiskDirectory.open(path);
             }
-            return directory.lock(LOCK);
+            Closeable lock = directory.lock(LOCK);
+            try {
+                if (owner != null) {
+                    owner.takeCreatedDirectories();
+                }
+                handOver(LOCK);
+            } catch (IOException e) {
+                lock.close();
+                throw e;
+            }
+            return lock;
         } catch (DirectoryLockedException e) {
             throw new IOException("another backup is running: " + e.getMessage(), e);
         } catch (FileSystemException e) {
             throw new IOException("destination: " + path + " (expected: a writable directory; " + e + ")", e);
+        }
+    }
+
+    private void handOver(String name) throws IOException {
+        if (owner != null) {
+            owner.take(path.resolve(name));
         }
     }
 
@@ -95,12 +116,17 @@ final class DirectoryStore implements BackupStore {
                 int unused = file.read(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, bytes.length - at)), at);
             }
             return bytes;
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    path.resolve(name) + " belongs to another user; give it to the owner of its directory with chown",
+                    e);
         }
     }
 
     @Override
     public void put(String name, byte[] bytes, int length) throws IOException {
         try (StorageFile file = directory().open(TEMPORARY, OpenMode.CREATE)) {
+            handOver(TEMPORARY);
             for (int at = 0; at < length; at += TRANSFER_BYTES_MAX) {
                 file.write(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, length - at)), at);
             }

@@ -88,7 +88,7 @@ final class LogPins implements AutoCloseable {
                         .toList(),
                 Objects.requireNonNullElse(
                         Authentication.keyFingerprintInUse(shard.broker().catalog()), ""),
-                "");
+                shard.broker().shard().clockHistory().text());
     }
 
     private synchronized long add(LogPin log) {

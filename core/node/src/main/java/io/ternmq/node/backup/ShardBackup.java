@@ -10,6 +10,7 @@ import io.ternmq.log.DataFormat;
 import io.ternmq.node.backup.BackupManifest.ShardImage;
 import io.ternmq.node.backup.BackupManifest.StoredBase;
 import io.ternmq.node.backup.BackupManifest.Tail;
+import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -179,7 +180,12 @@ final class ShardBackup {
         }
         Tail tail = shared != null && shared.tail().position() > copiedTail.position() ? shared.tail() : copiedTail;
         return new ShardImage(
-                log.logId(), log.timeMs(), tail, List.copyOf(bases.values()), List.copyOf(pieces.values()));
+                log.logId(),
+                log.timeMs(),
+                tail,
+                List.copyOf(bases.values()),
+                List.copyOf(pieces.values()),
+                ClockHistory.parse(log.clock()));
     }
 
     private boolean has(PinnedLog log, Tail tail) {
@@ -200,7 +206,10 @@ final class ShardBackup {
      * restore to any time between the two backups, even after retention has deleted that part of the log.
      */
     private List<StoredBase> inheritBases(ShardImage shared, long start) {
-        long from = shared.baseFor(Objects.requireNonNull(previous).timeMs()).position();
+        // The previous backup covers the time until its earliest shard was pinned, which was this long before this one.
+        long earlierMs = shared.clock().clockMs(shared.timeMs())
+                - Objects.requireNonNull(previous).timeMs();
+        long from = shared.baseFor(shared.timeMs() - earlierMs).position();
         List<StoredBase> bases =
                 shared.bases().stream().filter(base -> base.position() >= from).toList();
         long first = startOf(bases);

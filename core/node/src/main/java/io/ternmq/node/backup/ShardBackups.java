@@ -44,6 +44,9 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
 
     private static final long CHECK_MS_MAX = TimeUnit.SECONDS.toMillis(30);
     private static final long RETRY_MS_MAX = TimeUnit.MINUTES.toMillis(5);
+    /** A failure at another destination is forgotten at the first success elsewhere after this time. */
+    private static final long FAILURE_MS_MAX = TimeUnit.DAYS.toMillis(3);
+
     private static final long STOP_MS_MAX = 2_000;
     private static final int TEXT_CHARS_MAX = 1_024;
     private static final Logger LOG = LoggerFactory.getLogger(ShardBackups.class);
@@ -52,11 +55,12 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     private final BackupSettings settings;
     private final Supplier<ServerAdmin> owner;
     private final LogPins pins;
+    private final BackupAttempts attempts;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
 
     private @Nullable Run run;
     private volatile BackupProgress progress = new BackupProgress(1, 1, 0, 0);
-    private @Nullable String failure;
+
     private long notBeforeMs;
     private boolean isClosed;
 
@@ -68,6 +72,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         this.settings = settings;
         this.owner = owner;
         this.pins = new LogPins(shard);
+        this.attempts = new BackupAttempts(
+                shard.broker().catalog().setting(BackupAttempts.KEY), value -> put(BackupAttempts.KEY, value));
     }
 
     /** Starts the schedule, if there is one. Call once, for the metadata shard. */
@@ -101,14 +107,30 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     @Override
     public synchronized BackupStatus status() {
         requireMetadataShard();
+        BackupAttempts.Failure failure = failure();
+        String restoreId = shard.broker().catalog().setting(BackupHistory.RESTORE_ID);
         return new BackupStatus(
-                settings.destination().isEmpty() ? "" : store().location(),
+                location(),
                 TimeUnit.MILLISECONDS.toSeconds(settings.intervalMs()),
                 settings.keep(),
                 last(),
                 run == null ? null : progress,
-                failure,
-                shard.broker().catalog().setting(Restore.ID));
+                failure == null
+                        ? null
+                        : failure.destination().equals(location())
+                                ? failure.reason()
+                                : "to " + failure.destination() + ": " + failure.reason(),
+                restoreId,
+                new BackupHistory(shard.broker().shard().logId(), Objects.requireNonNullElse(restoreId, "")).name(),
+                failure == null ? null : failure.destination());
+    }
+
+    private String location() {
+        return settings.destination().isEmpty() ? "" : store().location();
+    }
+
+    private BackupAttempts.@Nullable Failure failure() {
+        return attempts.failure(location(), shard.broker().timeMs());
     }
 
     private @Nullable BackupSummary last() {
@@ -121,13 +143,17 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         MetricFamilies metrics = new MetricFamilies();
         BackupSummary last = last();
         if (last != null) {
-            long ageMs = shard.broker().timeMs() - last.time().toEpochMilli();
+            long ageMs = shard.broker().timeMs()
+                    - shard.broker().timeAheadMs()
+                    - last.time().toEpochMilli();
             metrics.gauge("ternmq_backup_age_seconds", "Age of the last complete backup")
                     .value(TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMs)));
         }
-        if (shard.number() == 0 && !settings.destination().isEmpty()) {
-            metrics.gauge("ternmq_backup_failed", "1 if the server's last backup to its own destination failed")
-                    .value(failure == null ? 0 : 1);
+        boolean hasFailed = failure() != null;
+        if (shard.number() == 0
+                && (hasFailed || last != null || !settings.destination().isEmpty())) {
+            metrics.gauge("ternmq_backup_failed", "1 if the last backup to one of the destinations failed")
+                    .value(hasFailed ? 1 : 0);
         }
         return metrics.list();
     }
@@ -143,8 +169,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     ? List.of()
                     : new BackupCatalog(store())
                             .list().stream()
-                                    .map(BackupCatalog.Checked::summary)
-                                    .filter(Objects::nonNull)
+                                    .map(backup -> Objects.requireNonNullElseGet(
+                                            backup.summary(), () -> BackupManifest.unreadable(store(), backup.id())))
                                     .toList();
         } catch (NoSuchFileException noneYet) {
             return List.of();
@@ -198,22 +224,27 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
             put(LAST_OWN, Long.toString(startMs));
         } catch (InterruptedIOException stopped) {
-            problem = "it was stopped";
+            problem = BackupWriter.reason(stopped);
             pauseMs = settings.intervalMs();
         } catch (IOException | RuntimeException e) {
-            problem = e.getMessage() == null ? e.toString() : e.getMessage();
+            problem = BackupWriter.reason(e);
         } finally {
             end(problem, pauseMs);
         }
     }
 
-    private synchronized void end(@Nullable String problem, long pauseMs) {
-        if (problem != null) {
-            LOG.warn("The backup to {} failed: {}", store().location(), problem);
+    private void end(@Nullable String problem, long pauseMs) {
+        try {
+            if (problem != null) {
+                LOG.warn("The backup to {} failed: {}", location(), problem);
+                attempts.report(location(), problem, shard.broker().timeMs());
+            }
+        } finally {
+            synchronized (this) {
+                notBeforeMs = shard.broker().timeMs() + pauseMs;
+                run = null;
+            }
         }
-        failure = problem;
-        notBeforeMs = shard.broker().timeMs() + pauseMs;
-        run = null;
     }
 
     @Override
@@ -270,20 +301,38 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     }
 
     private String idOf(String destination) {
-        return !settings.destination().isEmpty() && store().location().equals(destination)
-                ? BackupPositions.OWN
-                : Integer.toHexString(destination.hashCode());
+        return location().equals(destination) ? BackupPositions.OWN : Integer.toHexString(destination.hashCode());
+    }
+
+    @Override
+    public void report(String destination, @Nullable String failure) {
+        requireMetadataShard();
+        checkLength(destination.length());
+        attempts.report(destination, failure, shard.broker().timeMs());
     }
 
     @Override
     public void complete(BackupSummary backup) {
         requireMetadataShard();
-        int length = backup.id().length() + backup.destination().length();
+        checkLength(backup.id().length()
+                + backup.destination().length()
+                + String.valueOf(backup.history()).length());
+        put(LAST, Base64.getEncoder().encodeToString(RecordCodec.encode(backup)));
+        long nowMs = shard.broker().timeMs();
+        String positions = shard.broker().catalog().setting(BackupPositions.KEY);
+        attempts.complete(
+                backup.destination(),
+                other -> other.destination().equals(location())
+                        || (BackupPositions.has(positions, idOf(other.destination()))
+                                && nowMs - other.reportedMs() < FAILURE_MS_MAX),
+                nowMs);
+    }
+
+    private static void checkLength(int length) {
         if (length > TEXT_CHARS_MAX) {
             throw AdminException.invalid(
                     "destination: " + length + " characters (expected: at most " + TEXT_CHARS_MAX + ")");
         }
-        put(LAST, Base64.getEncoder().encodeToString(RecordCodec.encode(backup)));
     }
 
     private void put(SettingKey key, String value) {

@@ -8,6 +8,7 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.state.RetentionHold;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -137,6 +138,11 @@ public final class PubSub implements AutoCloseable {
 
     public MemoryAccount memory() {
         return context.account();
+    }
+
+    /** Returns when a message or session really expires, which is later if it was restored from a backup. */
+    public long expiresMs(long storedMs, long expiresMs) {
+        return RetentionHold.expiresMs(context.catalog(), storedMs, expiresMs);
     }
 
     /** Returns the shard's time in epoch milliseconds, which all timeouts use. */

@@ -2,6 +2,7 @@ package io.ternmq.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.BackupAdmin.BackupSummary;
@@ -205,16 +206,25 @@ class BackupTest {
         node.put("old", 20);
         String old = node.backUp(store, 1).backup().id();
 
+        String history;
         try (BackedUpNode fork = restore(store, forkMs, KEEP_ALL)) {
+            history = fork.admin.backups().status().history();
             fork.put("new", 30);
             assertThat(fork.backUp(store, 1).pruned()).isEmpty();
             assertThat(fork.backUp(store, 1).pruned()).hasSize(1).doesNotContain(old);
         }
 
-        try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+        assertThatThrownBy(() -> restore(store, Restore.EVERYTHING, KEEP_ALL))
+                .hasMessageContaining("2 histories")
+                .hasMessageContaining(history);
+        try (BackedUpNode restored = restore(
+                Restore.of(store, new Restore.Request(history, null, Restore.EVERYTHING, false, clock.get())),
+                KEEP_ALL)) {
+            assertThat(restored.admin.backups().status().history()).startsWith("0000000000000007-3-");
             assertThat(restored.keys()).hasSize(31).noneMatch(key -> key.startsWith("old"));
         }
-        assertThat(new BackupCatalog(store).prune(1)).containsExactly(old);
+        assertThat(new BackupCatalog(store).prune(1)).isEmpty();
+        assertThat(new BackupCatalog(store).prune(0, "0000000000000007-1")).containsExactly(old);
         assertThat(problems(store)).isEmpty();
     }
 
@@ -227,7 +237,7 @@ class BackupTest {
         try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
             BackupWriter.Result ofRestored = restored.backUp(store, 1);
             assertThat(ofRestored.pruned()).isEmpty();
-            try (BackedUpNode restoredAgain = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+            try (BackedUpNode restoredAgain = restore(Restore.of(store, ofOriginal, Restore.EVERYTHING), KEEP_ALL)) {
                 assertThat(restoredAgain.backUp(store, 1).pruned()).isEmpty();
             }
             assertThat(original.backUp(store, 1).pruned()).containsExactly(ofOriginal);
@@ -415,7 +425,7 @@ class BackupTest {
             disk.root().open(Restore.MARKER, OpenMode.CREATE).close();
             disk.failForceAfter(step);
             try {
-                Restore.of(store, null, Restore.EVERYTHING).write(disk.root(), options());
+                Restore.of(store, null, Restore.EVERYTHING).write(disk.root(), options(), () -> {});
                 isComplete = disk.hasPendingFailure();
             } catch (IOException injected) {
                 assertThat(injected).hasStackTraceContaining("injected");
@@ -475,7 +485,7 @@ class BackupTest {
     }
 
     @Test
-    void aChangedManifestIsRejectedAndStopsPruning() throws IOException {
+    void aChangedManifestIsReplacedByItsCopyOrElseRejectedAndPrunedInTurn() throws IOException {
         BackedUpNode node = open("data", KEEP_ALL);
         node.put("a", 25);
         String id = node.backUp(store, 0).backup().id();
@@ -494,10 +504,16 @@ class BackupTest {
         }
 
         Files.writeString(file, text.replace("base 0", "base 1"));
+        assertThat(problems(store)).containsExactly(file.getFileName() + " is corrupt; its copy is used");
+        restore(store, Restore.EVERYTHING, KEEP_ALL).close();
+
+        Files.delete(Path.of(file + "-copy"));
         Set<String> pieces = store.list("shard").keySet();
         assertThatThrownBy(() -> restore(store, Restore.EVERYTHING, KEEP_ALL)).hasMessageEndingWith("is corrupt");
-        assertThat(node.backUp(store, 1).warning()).contains("not pruned", file.getFileName() + " is corrupt");
+        assertThat(node.backUp(store, 2).warning()).isNull();
         assertThat(store.list("shard").keySet()).containsAll(pieces);
+        assertThat(node.backUp(store, 2).pruned()).containsExactly(id);
+        assertThat(problems(store)).isEmpty();
     }
 
     @Test
@@ -510,6 +526,134 @@ class BackupTest {
         Path other = Files.writeString(folder.resolve("backups/shard-notes.part"), "mine");
         node.backUp(store, 1);
         assertThat(other).exists();
+    }
+
+    @Test
+    void aServerThatHasLostItsDiskDoesNotBuryItsBackups() throws IOException {
+        BackedUpNode lost = open("data", KEEP_ALL);
+        lost.put("a");
+        String history = lost.backUp(store, 1).backup().history();
+        try (var empty = new BackedUpNode(
+                folder.resolve("empty"), clock, new LogSettings.RetentionPolicy(KEEP_ALL, KEEP_ALL), 8)) {
+            assertThatThrownBy(() -> empty.backUp(store, 1))
+                    .hasMessageContaining("another server")
+                    .hasMessageContaining(history);
+            assertThat(empty.admin.backups().status().failure()).contains("another server");
+            try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+                assertThat(restored.keys()).containsExactly("a");
+            }
+
+            new BackupWriter(empty.admin, store, new BackupPacer(0, clock::get), progress -> {})
+                    .addingHistory(true)
+                    .run(1);
+            assertThat(empty.backUp(store, 1).pruned()).hasSize(1);
+            assertThat(empty.admin.backups().status().failure()).isNull();
+        }
+        assertThat(new BackupCatalog(store).prune(1)).isEmpty();
+        assertThatThrownBy(() -> restore(store, Restore.EVERYTHING, KEEP_ALL)).hasMessageContaining("--history");
+    }
+
+    @Test
+    void oneBadByteAnywhereInABackupCostsAtMostOneMessage() throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        node.put("a", 12);
+        node.backUp(store, 0);
+        List<String> names = store.list("").keySet().stream()
+                .filter(name -> !name.equals("backup.lock"))
+                .sorted()
+                .toList();
+        var random = new Random(1);
+        int losses = 0;
+        for (int i = 0; i < 24; i++) {
+            Path file = folder.resolve("backups").resolve(names.get(i % names.size()));
+            int at = i < names.size() ? 30 : random.nextInt((int) Files.size(file));
+            flip(file, at);
+            Path data = folder.resolve("salvaged-" + i);
+            List<String> missing =
+                    Restore.of(store, null, Restore.EVERYTHING).salvaging(true).into(data, options());
+            assertThat(missing)
+                    .as("%s at %d", file, at)
+                    .hasSizeLessThan(2)
+                    .allMatch(loss -> loss.matches(".*partition 0, offset \\d+, .*"));
+            try (var restored = new BackedUpNode(data, clock, KEEP_ALL)) {
+                assertThat(restored.keys()).isEqualTo(node.keys());
+            }
+            losses += missing.size();
+            flip(file, at);
+        }
+        assertThat(losses).isLessThan(24);
+    }
+
+    @Test
+    void aMissingFileIsListedAndASalvagedLogCanBeWritten() throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        node.put("a", 60);
+        node.backUp(store, 0);
+        BackupManifest manifest =
+                BackupManifest.read(store, BackupManifest.ids(store).get(0));
+        List<BackupPiece> log = manifest.shards().get(0).log();
+        store.delete(List.of(log.get(2).name(), log.get(log.size() - 1).name()));
+
+        assertThat(new BackupCatalog(store).list())
+                .allMatch(backup -> backup.summary().damaged());
+        assertThatThrownBy(() -> restore(store, Restore.EVERYTHING, KEEP_ALL)).hasMessageContaining("--salvage");
+        Path data = folder.resolve("salvaged");
+        assertThat(Restore.of(store, null, Restore.EVERYTHING).salvaging(true).into(data, options()))
+                .anyMatch(loss -> loss.contains(log.get(2).bytes() + " bytes of the log at position "
+                        + log.get(2).position()))
+                .anyMatch(loss ->
+                        loss.contains(" at position " + log.get(log.size() - 1).position()))
+                .anyMatch(loss -> loss.contains(", offsets "));
+        open("salvaged", KEEP_ALL).put("b");
+    }
+
+    @Test
+    void aFailedOrKilledBackupIsKnownToTheServerUntilItsDestinationHasAnother() throws IOException {
+        BackupStore other = BackupStore.of(folder.resolve("other").toString(), clock::get);
+        var disk = new FaultyDisk(1);
+        try (var node = new BackedUpNode(folder.resolve("data"), clock, KEEP_ALL)) {
+            node.backUp(storeOn(disk), 0);
+            node.put("a");
+            disk.failWriteAfter(0);
+            assertThatThrownBy(() -> node.backUp(storeOn(disk), 0)).isInstanceOf(IOException.class);
+            node.backUp(other, 0);
+        }
+        BackedUpNode node = open("data", KEEP_ALL);
+        assertThat(node.admin.backups().status().failure()).startsWith("to faulty: ");
+        node.backUp(storeOn(disk), 0);
+        assertThat(node.admin.backups().status().failure()).isNull();
+
+        node.admin.backups().report("mistyped", null);
+        assertThat(node.admin.backups().status().failure()).isNull();
+        clock.addAndGet(BackupAttempts.SILENCE_MS_MAX + 1);
+        assertThat(node.admin.backups().status().failure()).contains("never finished");
+        node.backUp(other, 0);
+        assertThat(node.admin.backups().status().failure()).isNull();
+    }
+
+    @Test
+    void aRestorePointIsATimeOfTheCorrectedClock() throws IOException {
+        long aheadMs = 8 * 3_600_000;
+        try (var node = new BackedUpNode(folder.resolve("data"), clock, KEEP_ALL)) {
+            node.put("before");
+        }
+        long wrongMs = clock.addAndGet(aheadMs) - aheadMs + 5_000;
+        try (var node = new BackedUpNode(folder.resolve("data"), clock, KEEP_ALL)) {
+            node.put("wrong");
+            node.backUp(store, 0);
+        }
+        clock.addAndGet(-aheadMs);
+        assertThatThrownBy(() -> Restore.of(store, new Restore.Request(null, null, wrongMs, false, clock.get())))
+                .hasMessageContaining("clock was wrong");
+        BackedUpNode node = open("data", KEEP_ALL);
+        long untilMs = node.put("after");
+        node.put("mistake");
+
+        assertThat(node.backUp(store, 0).backup().time().toEpochMilli()).isCloseTo(clock.get(), within(2L));
+        try (BackedUpNode restored = restore(store, untilMs, KEEP_ALL)) {
+            assertThat(restored.keys()).containsExactlyInAnyOrder("before", "wrong", "after");
+        }
+        assertThatThrownBy(() -> restore(store, wrongMs, KEEP_ALL)).hasMessageContaining("clock was wrong");
     }
 
     @Test
@@ -531,8 +675,12 @@ class BackupTest {
     }
 
     private BackedUpNode restore(BackupStore from, long untilMs, long retentionBytes) throws IOException {
+        return restore(Restore.of(from, null, untilMs), retentionBytes);
+    }
+
+    private BackedUpNode restore(Restore restore, long retentionBytes) throws IOException {
         Path data = folder.resolve("restored-" + restoreCount++);
-        assertThat(Restore.of(from, null, untilMs).into(data, options())).isEmpty();
+        assertThat(restore.into(data, options())).isEmpty();
         return new BackedUpNode(data, clock, retentionBytes);
     }
 

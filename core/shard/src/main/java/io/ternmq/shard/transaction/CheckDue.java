@@ -6,6 +6,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.state.RetentionHold;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,9 +33,12 @@ final class CheckDue extends Command {
         discarder.begin();
         for (HalfMessage half :
                 decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
-            if (half.checks() < settings.checksMax()) {
-                toCheck.add(half.checked(half.checks() + 1, nextCheckMs));
-                rows.add(new HalfCheck(half.id(), half.checks() + 1, nextCheckMs));
+            // After a restore the producers may still be missing, so their silence must not use up the checks.
+            boolean isHeld = RetentionHold.holds(decision.state(), half.id(), decision.nowMs());
+            if (isHeld || half.checks() < settings.checksMax()) {
+                int checks = half.checks() + (isHeld ? 0 : 1);
+                toCheck.add(half.checked(checks, nextCheckMs));
+                rows.add(new HalfCheck(half.id(), checks, nextCheckMs));
             } else if (!discarder.discard(half, decision)) {
                 rows.add(new HalfCheck(half.id(), half.checks(), nextCheckMs));
             }

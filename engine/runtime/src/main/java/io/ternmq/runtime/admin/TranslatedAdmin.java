@@ -285,6 +285,7 @@ public final class TranslatedAdmin implements Admin {
     @Override
     public List<Backup> backups() {
         return calls.read(admin -> admin.backups().list()).stream()
+                .filter(backup -> backup.shards() > 0) // otherwise its manifest is unreadable
                 .map(TranslatedAdmin::backupOf)
                 .toList();
     }

@@ -32,7 +32,8 @@ export const Backups = defineComponent(() => {
         running && progress((running.shard - 1 + running.copiedBytes / (running.totalBytes || 1)) / running.shards, t('running')),
       ])),
       h('div', { style: { marginTop: '16px' } }, card(null, null, ...table(t('Backups'), [
-        { title: t('Backup'), class: 'keep', cell: (one) => [mono(one.id), ' ', one.corrupt && tag(t('Log corruption'), 'bad')] },
+        { title: t('Backup'), class: 'keep', cell: (one) => [mono(one.id), ' ', one.corrupt && tag(t('Log corruption'), 'bad'), one.damaged && tag(t('Damaged files'), 'bad')] },
+        { title: t('Backup history'), class: 'keep', cell: (one) => mono(one.history || '') },
         { title: t('Restores from'), class: 'keep', cell: (one) => clock(one.earliest) },
         { title: t('Restores until'), class: 'keep', cell: (one) => clock(one.time) },
         { title: t('Size'), num: true, cell: (one) => bytes(one.bytes) },

@@ -244,7 +244,7 @@ public final class ApplicationMessageCache {
         void found(int i, MessageRecord record) {
             exists[i] = true;
             if (i == 0 || bytes < LOAD_BYTES_MAX) {
-                ApplicationMessage message = ApplicationMessage.at(record, locations[i], pubSub.mapping());
+                ApplicationMessage message = ApplicationMessage.at(record, locations[i], pubSub);
                 messages[i] = message;
                 bytes += message.heldBytes();
             }

@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.message;
 
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TailedMessage;
-import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -22,7 +22,7 @@ public final class ApplicationMessage implements TailedMessage {
     private final long queueOffset;
     private final long expiresMs;
 
-    ApplicationMessage(MessageRecord record, long location, MessageEnvelope envelope) {
+    ApplicationMessage(MessageRecord record, long location, MessageEnvelope envelope, PubSub pubSub) {
         this.envelope = envelope;
         this.payload =
                 BodyDecompression.decompress(record.sysFlag(), record.body(), MessageRecordLayout.BODY_BYTES_MAX);
@@ -30,15 +30,15 @@ public final class ApplicationMessage implements TailedMessage {
         this.queueOffset = record.queueOffset();
         this.expiresMs = envelope.expiryS == PublishProperties.ABSENT
                 ? Long.MAX_VALUE
-                : record.storeTimestamp() + SECOND_MS * envelope.expiryS;
+                : pubSub.expiresMs(record.storeTimestamp(), record.storeTimestamp() + SECOND_MS * envelope.expiryS);
     }
 
     /**
      * Creates a message from a copy of the record. The message keeps the given location, by which the record was
      * looked up, even if compaction has since relocated the record.
      */
-    public static ApplicationMessage at(MessageRecord record, long location, TopicMapping mapping) {
-        return new ApplicationMessage(record, location, new MessageEnvelope(record, mapping));
+    public static ApplicationMessage at(MessageRecord record, long location, PubSub pubSub) {
+        return new ApplicationMessage(record, location, new MessageEnvelope(record, pubSub.mapping()), pubSub);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class ApplicationMessage implements TailedMessage {
     public long secondsLeft(long nowMs) {
         return expiresMs == Long.MAX_VALUE
                 ? Long.MAX_VALUE
-                : Math.max(0, (expiresMs - nowMs + SECOND_MS - 1) / SECOND_MS);
+                : Math.min(envelope.expiryS, Math.max(0, (expiresMs - nowMs + SECOND_MS - 1) / SECOND_MS));
     }
 
     /** Returns the encoded MQTT 5 properties common to all subscribers, which must not be modified. */

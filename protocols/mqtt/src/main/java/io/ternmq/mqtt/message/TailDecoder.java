@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.message;
 
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TailedMessage;
-import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessage> {
     private static final int SUFFIX_BYTES_MAX = 512;
 
-    private final TopicMapping mapping;
+    private final PubSub pubSub;
     private volatile @Nullable Parsed last;
 
     /** @param suffix the record's bytes after its body: the topic and the properties, each with its length */
@@ -37,8 +37,8 @@ public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessa
         }
     }
 
-    public TailDecoder(TopicMapping mapping) {
-        this.mapping = mapping;
+    public TailDecoder(PubSub pubSub) {
+        this.pubSub = pubSub;
     }
 
     @Override
@@ -46,15 +46,15 @@ public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessa
         int index = record.bodyIndex() + record.bodyLength();
         int length = record.recordIndex() + record.totalSize() - index;
         if (length > SUFFIX_BYTES_MAX) {
-            return ApplicationMessage.at(record, location, mapping);
+            return ApplicationMessage.at(record, location, pubSub);
         }
         byte[] suffix = new byte[length];
         record.buffer().getBytes(index, suffix);
         Parsed parsed = last;
         if (parsed == null || parsed.envelope.dependsOnTime || !parsed.matches(suffix)) {
-            parsed = new Parsed(suffix, new MessageEnvelope(record, mapping));
+            parsed = new Parsed(suffix, new MessageEnvelope(record, pubSub.mapping()));
             last = parsed;
         }
-        return new ApplicationMessage(record, location, parsed.envelope);
+        return new ApplicationMessage(record, location, parsed.envelope, pubSub);
     }
 }

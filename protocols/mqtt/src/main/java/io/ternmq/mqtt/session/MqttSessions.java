@@ -96,8 +96,8 @@ public final class MqttSessions {
         this.persistentCharge = account.newCharge(MemoryUse.METADATA);
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
-        this.tailers = pubSub.tail(
-                new TailDecoder(pubSub.mapping()), new SubscriptionRouter(context, subscriptions, this::parked));
+        this.tailers =
+                pubSub.tail(new TailDecoder(pubSub), new SubscriptionRouter(context, subscriptions, this::parked));
         this.parked = new ParkedSessions(context, tailers);
         this.parking = new SessionParking(context, this, parked);
         pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);
@@ -120,7 +120,8 @@ public final class MqttSessions {
                 row,
                 progress,
                 pubSub.state().endOffset(row.queue()),
-                rows.expiresMs(clientId, row, progress, pubSub.nowMs()),
+                // The time of the disconnect is not stored, so every stored session counts as restored.
+                pubSub.expiresMs(0, rows.expiresMs(clientId, row, progress, pubSub.nowMs())),
                 true);
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.node.pubsub.PubSub;
 import java.util.List;
 
 /**
@@ -43,5 +44,10 @@ record ParkedSession(
                 .filter(options -> options.qos() > 0)
                 .map(MqttSessionStore.Options::filter)
                 .toList();
+    }
+
+    /** Returns when the session expires, which is later than {@link #expiresMs} during the hold after a restore. */
+    long heldExpiresMs(PubSub pubSub) {
+        return pubSub.expiresMs(parkedMs, expiresMs);
     }
 }

@@ -336,14 +336,15 @@ final class ParkedSessions {
         for (int i = 0; i < PAGES_PER_STEP && next != null && !changes.isFull(); i++) {
             try {
                 from(next).entries().forEach((clientId, session) -> {
-                    if (session.expiresMs() <= nowMs && !busy.contains(clientId) && changes.put(clientId, null)) {
+                    long expiresMs = session.heldExpiresMs(context.pubSub());
+                    if (expiresMs <= nowMs && !busy.contains(clientId) && changes.put(clientId, null)) {
                         changes.expired++;
                         changes.addedSubscriptions -=
                                 session.row().subscriptions().size();
                         deleteQueue(session, changes.batch);
                     } else {
                         session.queueingFilters().forEach(filter -> rebuilt.add(TopicFilter.of(filter)));
-                        firstExpiryMs = Math.min(firstExpiryMs, session.expiresMs());
+                        firstExpiryMs = Math.min(firstExpiryMs, expiresMs);
                     }
                 });
             } catch (RejectedException unreadable) {

@@ -211,12 +211,12 @@ public final class SessionAdministration {
         int bytesMax = Math.min(bodyBytesMax, PAGE_BODY_BYTES_MAX / Math.max(1, locations.length));
         MqttAdmin.@Nullable RetainedMessage[] found = new MqttAdmin.RetainedMessage[locations.length];
         long nowMs = pubSub.nowMs();
-        var mapping = pubSub.mapping();
+
         pubSub.locator()
                 .read(
                         locations,
                         (i, record) -> {
-                            ApplicationMessage message = ApplicationMessage.at(record, locations[i], mapping);
+                            ApplicationMessage message = ApplicationMessage.at(record, locations[i], pubSub);
                             byte[] body = message.payload();
                             if (message.secondsLeft(nowMs) > 0) {
                                 found[i] = new MqttAdmin.RetainedMessage(

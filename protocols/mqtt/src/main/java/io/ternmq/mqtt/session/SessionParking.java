@@ -224,7 +224,9 @@ final class SessionParking {
         boolean resumes;
         try {
             stored = sessions.resident(clientId) != null || parked.isBusy(clientId) ? null : parked.get(clientId);
-            resumes = stored != null && stored.expiresMs() > context.pubSub().nowMs() && isKept.test(stored);
+            resumes = stored != null
+                    && stored.heldExpiresMs(context.pubSub()) > context.pubSub().nowMs()
+                    && isKept.test(stored);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
             return;

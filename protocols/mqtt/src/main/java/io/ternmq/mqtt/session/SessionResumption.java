@@ -195,8 +195,8 @@ final class SessionResumption implements Callback<Boolean> {
         recent.values().forEach(delivery -> enqueue(delivery.encode(), batch));
         context.store().putSession(batch, clientId, session.row(), Integer.MAX_VALUE);
         context.store().putFlight(batch, clientId, session.flight(), session.expiresMs());
-        registered =
-                sessions.register(clientId, session.row(), session.flight(), queuedCount, session.expiresMs(), false);
+        registered = sessions.register(
+                clientId, session.row(), session.flight(), queuedCount, session.heldExpiresMs(context.pubSub()), false);
         registered.beginRequest();
         parked.remove(clientId, session, batch, this);
     }

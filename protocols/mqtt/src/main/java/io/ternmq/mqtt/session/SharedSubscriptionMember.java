@@ -169,7 +169,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
         for (Delivery leased : received.deliveries()) {
             MessageRecord record = leased.view();
             ApplicationMessage message = ApplicationMessage.at(
-                    record, MessageLocation.of(leased.lease().shard(), record.position()), pubSub.mapping());
+                    record, MessageLocation.of(leased.lease().shard(), record.position()), pubSub);
             // The group gets the whole broker topic, so acknowledge and skip messages that the filter does not match.
             if (!shared.filter().matches(message.topic())) {
                 new HeldLease(leased.lease()).settle(true);
