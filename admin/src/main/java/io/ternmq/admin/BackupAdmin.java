@@ -16,6 +16,9 @@ public interface BackupAdmin {
     /** Returned in place of a position or checksum if the log has no valid entry. */
     long NO_ENTRY = -1;
 
+    /** The id of the silence that keeps a restored server from notifying the alert channels of the original. */
+    String RESTORE_SILENCE = "restore";
+
     BackupStatus status();
 
     /** Returns the backups in the server's destination, newest first; none if it has no destination. */

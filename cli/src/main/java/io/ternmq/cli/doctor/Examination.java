@@ -63,10 +63,22 @@ public final class Examination {
         }
         attempt("groups", "", this::groups);
         if (admin.capabilities().contains(Capability.BACKUPS)) {
-            attempt(
+            attempt("backup", "", this::backups);
+        }
+    }
+
+    private void backups() {
+        BackupAdmin.BackupStatus status = admin.backups().status();
+        findings.accept(backup(status, Instant.ofEpochMilli(clock.time())));
+        if (status.restoreId() != null
+                && admin.capabilities().contains(Capability.ALERTS)
+                && admin.alerts().silences().stream()
+                        .anyMatch(silence -> silence.id().equals(BackupAdmin.RESTORE_SILENCE))) {
+            findings.accept(Finding.warn(
                     "backup",
-                    "",
-                    () -> findings.accept(backup(admin.backups().status(), Instant.ofEpochMilli(clock.time()))));
+                    "all alerts are silenced since the restore",
+                    "if this server replaces the original, run 'tern alert delete silence "
+                            + BackupAdmin.RESTORE_SILENCE + "'"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.cli.Amounts;
 import io.ternmq.cli.CommandContext;
@@ -255,7 +256,7 @@ final class RestoreCommand extends QueueCommand {
         }
         if (restore.hasSilencedAlerts()) {
             out.println("Alerts are silenced. Once this server replaces the old one, run: tern alert delete silence "
-                    + Restore.SILENCE_ID);
+                    + BackupAdmin.RESTORE_SILENCE);
         }
         out.println("Its backups will belong to the new history " + restore.newHistory());
         out.println("If the old server still runs, give the new one another backup.destination, or none");

@@ -1,5 +1,6 @@
 package io.ternmq.node.backup;
 
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.log.CommitLog;
@@ -45,9 +46,6 @@ public final class Restore {
     public static final long EVERYTHING = Long.MAX_VALUE;
 
     static final String MARKER = DataFormat.RESTORING;
-
-    /** The id of the silence that a restore adds if the backup has alert channels. */
-    public static final String SILENCE_ID = RestoredSettings.SILENCE_ID;
 
     private static final String SHARD = "shard-0";
     private static final String SHARDS = "shards";
@@ -136,7 +134,7 @@ public final class Restore {
         return List.copyOf(warnings);
     }
 
-    /** Returns whether the restored server has the silence {@link #SILENCE_ID}. */
+    /** Returns whether the restored server has the silence {@link BackupAdmin#RESTORE_SILENCE}. */
     public boolean hasSilencedAlerts() {
         return hasSilence;
     }

@@ -1,5 +1,6 @@
 package io.ternmq.node.backup;
 
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.BackupPositions;
@@ -11,8 +12,7 @@ import java.util.function.Predicate;
 
 /** Writes the settings that make a restored log safe to start, under the conditions of {@link OfflineSettings#put}. */
 final class RestoredSettings {
-    /** The id of the silence that keeps a restored server from notifying the original's alert channels. */
-    static final String SILENCE_ID = "restore";
+    private static final String SILENCE_ID = BackupAdmin.RESTORE_SILENCE;
 
     private static final String CHANNELS = SettingKey.ALERTS + "_CHANNEL";
     private static final SettingKey SILENCE = new SettingKey(SettingKey.ALERTS + "_SILENCE", SILENCE_ID);
