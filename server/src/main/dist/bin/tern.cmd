@@ -43,6 +43,12 @@ set TERN_OPTIONS=%TERN_OPTIONS% "@%TERN_ROOT%\bin\jvm\server.options" -XX:MaxDir
 :run
 rem Java would lose the characters that are not in the system's code page; variables keep them.
 set TERN_COMMAND_LINE=%*
+rem PowerShell passes a URL without quotes, which cmd cuts at an ampersand. Only cmd's own command line still has all of it.
+setlocal EnableDelayedExpansion
+set "TERN_SHELL_LINE=!CMDCMDLINE!"
+setlocal DisableDelayedExpansion
 rem The '\.' keeps a trailing backslash from escaping the quote.
 "%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_NEWER% %TERN_OPTIONS% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
+rem The URL was cut. Without /b, exit also keeps cmd from running the rest of it as a command.
+if %ERRORLEVEL% equ 86 exit 2
 exit /b %ERRORLEVEL%

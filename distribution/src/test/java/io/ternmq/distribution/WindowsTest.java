@@ -126,6 +126,21 @@ class WindowsTest {
     }
 
     @Test
+    void aUrlThatWasCutAtAnAmpersandIsRejected() throws IOException {
+        // PowerShell starts cmd in this way. Older versions of Wine do not set the variable themselves.
+        String line = "tern backup list C:/backups?a=1&mkdir=rest";
+        Map<String, String> variables = new HashMap<>(VARIABLES);
+        variables.put("CMDCMDLINE", "cmd /c " + line);
+        List<String> command = new ArrayList<>(List.of("wine", "cmd", "/c"));
+        command.addAll(List.of(line.split(" ", -1)));
+        Program cut = Program.start(driveC, variables, command);
+
+        assertThat(cut.exitStatus()).as(cut::output).isEqualTo(2);
+        assertThat(cut.output()).contains("has cut a URL");
+        assertThat(driveC.resolve("rest")).doesNotExist();
+    }
+
+    @Test
     @Tag("soak")
     void aServerDeletesOldSegments() throws IOException {
         String data = "short-lived";

@@ -35,6 +35,14 @@ public final class RawArguments {
 
     private RawArguments() {}
 
+    /** Returns whether Windows has cut the arguments in the middle of a URL, as it does those from PowerShell. */
+    public static boolean areCut() {
+        return WindowsConsole.IS_WINDOWS
+                && WindowsCommandLine.isCut(
+                        System.getenv().getOrDefault(WindowsCommandLine.VARIABLE, ""),
+                        System.getenv().getOrDefault(WindowsCommandLine.SHELL_VARIABLE, ""));
+    }
+
     /** @throws UsageException if an argument that must be text cannot be decoded */
     public static List<String> read(String[] decoded) {
         String windowsLine = WindowsConsole.IS_WINDOWS ? System.getenv(WindowsCommandLine.VARIABLE) : null;

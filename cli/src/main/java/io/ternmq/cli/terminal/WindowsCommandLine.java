@@ -2,6 +2,7 @@ package io.ternmq.cli.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Splits a command line by the rules of Microsoft's C runtime. On Windows, the JVM replaces characters outside the
@@ -11,7 +12,18 @@ import java.util.List;
 final class WindowsCommandLine {
     static final String VARIABLE = "TERN_COMMAND_LINE";
 
+    /** The command line of the {@code cmd.exe} that runs {@code tern.cmd}. */
+    static final String SHELL_VARIABLE = "TERN_SHELL_LINE";
+
     private WindowsCommandLine() {}
+
+    /** Returns whether {@code cmd.exe} has cut the arguments at an unquoted {@code &} between a URL's parameters. */
+    static boolean isCut(String line, String shellLine) {
+        return line.contains("=")
+                && Pattern.compile(Pattern.quote(line) + "&[\\w.-]+=")
+                        .matcher(shellLine)
+                        .find();
+    }
 
     static List<String> split(String line) {
         List<String> words = new ArrayList<>();

@@ -15,6 +15,9 @@ import org.agrona.concurrent.SystemNanoClock;
 /** The entry point of the {@code tern} program. */
 public final class Main {
 
+    /** Tells {@code tern.cmd} to end its shell. The user sees {@link ExitStatus#USAGE}. */
+    private static final int CUT_ARGUMENTS = 86;
+
     private static final String HELP = "help";
 
     /** Maps conventional spellings to the actual commands and options. */
@@ -27,6 +30,12 @@ public final class Main {
     }
 
     private static int run(String[] arguments, Console console) {
+        if (RawArguments.areCut()) {
+            console.err()
+                    .println("tern: Windows has cut a URL at '&', so nothing was done. Put the URL in double quotes;"
+                            + " in PowerShell, in both kinds: '\"URL\"'");
+            return CUT_ARGUMENTS;
+        }
         try {
             return run(RawArguments.read(arguments), console);
         } catch (UsageException notText) {
