@@ -19,6 +19,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A registry in ZooKeeper. A server is the ephemeral node {@code /SERVICE/HOST:PORT} with an {@link InstanceJson}, and
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZooKeeperRegistry implements Registry {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperRegistry.class);
     private static final Duration READER_SESSION_TIMEOUT = Duration.ofSeconds(15);
     private static final int ANY_VERSION = -1;
     private static final Id ANYONE = new Id("world", "anyone");
@@ -41,6 +44,7 @@ final class ZooKeeperRegistry implements Registry {
     private final Semaphore events = new Semaphore(0);
     private @Nullable ZooKeeperSession session;
     private boolean isWatching;
+    private long reportedTimeoutMs;
 
     private interface Call<T> {
         T on(ZooKeeper client) throws KeeperException, InterruptedException;
@@ -58,6 +62,7 @@ final class ZooKeeperRegistry implements Registry {
         String node = node(instance);
         byte[] data = InstanceJson.write(instance).getBytes(StandardCharsets.UTF_8);
         Object unused = call(client -> {
+            reportChangedTimeout(client.getSessionTimeout());
             createIfAbsent(client, path, false);
             Stat found = client.exists(node, false);
             if (isOwn(client, found)) {
@@ -67,6 +72,18 @@ final class ZooKeeperRegistry implements Registry {
             // Replaces the node of an earlier session, which would disappear when that session expires.
             return client.multi(found == null ? List.of(create) : List.of(Op.delete(node, ANY_VERSION), create));
         });
+    }
+
+    /** Only warns, because a server that is not registered at all would serve no clients. */
+    private void reportChangedTimeout(long grantedMs) {
+        if (grantedMs != sessionTimeout.toMillis() && grantedMs != reportedTimeoutMs) {
+            reportedTimeoutMs = grantedMs;
+            LOG.warn(
+                    "registry.time-to-live is {} ms, but ZooKeeper grants {} ms. Change the setting, or ZooKeeper's {}",
+                    sessionTimeout.toMillis(),
+                    grantedMs,
+                    grantedMs < sessionTimeout.toMillis() ? "maxSessionTimeout" : "minSessionTimeout");
+        }
     }
 
     private void createIfAbsent(ZooKeeper client, String node, boolean isReadable)

@@ -66,6 +66,28 @@ class RegistryTest {
         return Stream.of(Kind.values()).filter(kind -> kind != Kind.REAL_NACOS || !NacosStub.REAL_ADDRESS.isEmpty());
     }
 
+    @Test
+    @SuppressWarnings("try") // the registration is only held
+    void aTimeToLiveThatZooKeeperShortensIsReported() throws Exception {
+        var log = new ListAppender<ILoggingEvent>();
+        log.list = new CopyOnWriteArrayList<>();
+        var logger = (Logger) LoggerFactory.getLogger("io.ternmq.registry");
+        log.start();
+        logger.addAppender(log);
+        try (RegistryFixture registry = Kind.ZOOKEEPER.start(folder, null);
+                RegistryRegistration registration = RegistryRegistration.start(
+                        ServiceAddress.parse(registry.address("shop")),
+                        RegistryAccess.read(Map.of()),
+                        Duration.ofHours(1),
+                        () -> new ServiceInstance("10.0.0.1", 1, true, Map.of()))) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(log.list)
+                            .anyMatch(event -> event.getFormattedMessage().contains("maxSessionTimeout")));
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
     /** One life of a client, with the registry gone in between, and all servers replaced. */
     @ParameterizedTest
     @MethodSource("registries")
