@@ -138,6 +138,7 @@ public final class ClusteredServer implements AutoCloseable {
             }
             server.gateways = NodeGateways.open(
                     config.settings(), server.runtime, serverConfig.get(ServerSetting.BROKER_PORT), server.shards);
+            http.markShardsStarted();
             server.awaitLeaders(http);
             server.shards.forEach(NodeShard::markStarted);
             server.registryRegistration =
@@ -158,7 +159,9 @@ public final class ClusteredServer implements AutoCloseable {
         long endNs = clock.nanoTime() + LEADERS_NS_MAX;
         shards.forEach(shard -> shard.awaitLeader(endNs - clock.nanoTime()));
         while (clock.nanoTime() < endNs
-                && !(nodeHttp.isAvailable() && router.shards().stream().allMatch(ClusteredServer::isLinked))) {
+                && !(nodeHttp.isAvailable()
+                        && nodeHttp.isCaughtUp()
+                        && router.shards().stream().allMatch(ClusteredServer::isLinked))) {
             LockSupport.parkNanos(POLL_NS);
         }
     }
@@ -235,9 +238,10 @@ public final class ClusteredServer implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether clients are served here, directly or by proxy. Matches {@code /health/ready}. */
+    /** Returns whether this node has caught up and serves clients, directly or by proxy, like {@code /health/ready}. */
     boolean isReady() {
-        return shards.stream().anyMatch(NodeShard::isReady);
+        NodeHttp nodeHttp = http;
+        return nodeHttp != null && nodeHttp.isCaughtUp() && shards.stream().anyMatch(NodeShard::isReady);
     }
 
     /** Transfers leadership, flushes the logs, and releases ports and directories. */

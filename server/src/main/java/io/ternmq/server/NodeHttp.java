@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * The HTTP ports of a cluster node. They are open for the whole lifetime of the node. The node normally serves HTTP
  * requests locally, regardless of which node is the leader. It relays connections to the metadata shard's leader in
  * only two cases: while that leader runs a version without the inter-node RPC, or while this node's copy of the user
- * accounts is out of date. Thread-safe.
+ * accounts is out of date. A node that is catching up does not relay, because the leader would answer its readiness
+ * probes. Thread-safe.
  */
 final class NodeHttp implements HttpGate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
@@ -36,6 +37,8 @@ final class NodeHttp implements HttpGate, AutoCloseable {
     private volatile @Nullable RelayedPorts relay;
 
     private volatile Mode mode = Mode.UNAVAILABLE;
+    private final CatchUpLatch catchUp = new CatchUpLatch();
+    private volatile boolean hasAllShards;
     private volatile boolean isStopping;
     private long notLaggingNs;
     private long metadataLedNs;
@@ -95,7 +98,36 @@ final class NodeHttp implements HttpGate, AutoCloseable {
         Mode unused = update();
     }
 
+    /** Call once every shard has started on this node. */
+    void markShardsStarted() {
+        hasAllShards = true;
+    }
+
+    /** Returns whether this node has caught up; see {@link CatchUpLatch}. */
+    boolean isCaughtUp() {
+        if (!catchUp.isCaughtUp()) {
+            updateCatchUp();
+        }
+        return catchUp.isCaughtUp();
+    }
+
+    private void updateCatchUp() {
+        if (hasAllShards) {
+            catchUp.update(
+                    runtime.node().router().shards().stream()
+                            .map(CatchUpLatch.Progress::of)
+                            .toList(),
+                    runtime.nanoClock().nanoTime());
+        }
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return !isCaughtUp() && runtime.node().router().shards().stream().anyMatch(NodeHttp::isLed);
+    }
+
     private synchronized Mode update() {
+        updateCatchUp();
         Mode next =
                 relay == null ? Mode.UNAVAILABLE : nextMode(runtime.nanoClock().nanoTime());
         Mode before = mode;
@@ -118,8 +150,11 @@ final class NodeHttp implements HttpGate, AutoCloseable {
         notLaggingNs = isLagging ? notLaggingNs : nowNs;
         if (isLed(metadata) || metadata.isLeaderOutdated()) {
             metadataLedNs = anyLedNs = nowNs;
-            if (metadata.isLeaderOutdated() || nowNs - notLaggingNs >= LAGGING_NS_MAX) {
+            if (metadata.isLeaderOutdated()) {
                 return Mode.RELAYED;
+            }
+            if (nowNs - notLaggingNs >= LAGGING_NS_MAX) {
+                return catchUp.isCaughtUp() ? Mode.RELAYED : Mode.UNAVAILABLE;
             }
             return isLagging ? mode : Mode.SERVED_HERE;
         }

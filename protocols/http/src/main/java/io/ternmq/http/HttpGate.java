@@ -23,6 +23,11 @@ public interface HttpGate {
      */
     boolean isOpen();
 
+    /** Returns whether this node is copying what it missed while it was down or cut off. It is then not ready. */
+    default boolean isCatchingUp() {
+        return false;
+    }
+
     /**
      * Takes over a new connection that another node must serve.
      *

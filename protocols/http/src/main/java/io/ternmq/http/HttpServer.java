@@ -110,6 +110,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final Vertx vertx;
     private final HttpBackend backend;
+    private final HttpGate gate;
     private final TlsDetector tls;
     private final String host;
     private final Handler<HttpServerRequest> requests;
@@ -145,11 +146,12 @@ public final class HttpServer implements AutoCloseable {
                 .withTransport(new FirstHandlerTransport(gate, this::tryAccept, this::firstHandler))
                 .build();
         this.backend = backend;
+        this.gate = gate;
         this.host = settings.host();
         Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
         this.requests = request -> {
             if (!gate.isOpen()) {
-                LeaderlessHttp.respond(request);
+                LeaderlessHttp.respond(request, gate.isCatchingUp());
             } else if (mqtt != null && MqttWebSockets.PATH.equals(request.path())) {
                 mqtt.handle(request);
             } else {
@@ -224,7 +226,7 @@ public final class HttpServer implements AutoCloseable {
         SendResource sends = new SendResource(backend.messaging(), backend.clock());
         sends.operations().forEach(operation -> all.add(operation.perShard()));
         new ReceiveResource(backend.messaging()).operations().forEach(operation -> all.add(operation.perShard()));
-        all.addAll(new HealthResource(backend.admin()::isReady).operations());
+        all.addAll(new HealthResource(() -> backend.admin().isReady() && !gate.isCatchingUp()).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
         all.addAll(new ServerResource(new Metrics(settings.identity().cluster(), shards), settings.identity())
                 .operations());

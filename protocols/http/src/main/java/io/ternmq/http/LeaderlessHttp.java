@@ -10,24 +10,31 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Responds to HTTP requests while a cluster node is starting or has no leader. {@code /health/live} gets 200, so that
+ * Responds to HTTP requests while a cluster node is starting, is catching up or has no leader. {@code /health/live} gets 200, so that
  * supervisors do not kill a node that is waiting for a quorum. Every other request gets 503 with the reason.
  */
 final class LeaderlessHttp {
     private static final String LIVE = "/health/live";
     private static final Set<String> HEALTH = Set.of("/health", "/health/ready", "/api/v1/health");
+    private static final String CATCHING_UP =
+            "catching up: this node is copying what it missed; use another node, or see 'tern cluster status'";
 
     private LeaderlessHttp() {}
 
-    static void respond(HttpServerRequest request) {
+    static void respond(HttpServerRequest request, boolean isCatchingUp) {
+        String reason = isCatchingUp ? CATCHING_UP : MonitorAdmin.NO_LEADER;
         boolean isFromShard = request.headers().contains(HttpRoutes.LEGACY_SHARD_HEADER);
         if (!isFromShard && LIVE.equals(request.path())) {
             Json.respond(request, 200, "application/json", new Health(Status.UP, List.of()));
         } else if (!isFromShard && request.path() != null && HEALTH.contains(request.path())) {
-            Json.respond(request, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
+            Json.respond(request, 503, "application/json", new Health(Status.DOWN, List.of(reason)));
         } else {
             int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
-            Problem problem = Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER);
+            Problem problem = Problem.of(
+                    status,
+                    "no-leader",
+                    isCatchingUp ? "The node is catching up" : "The cluster has no leader",
+                    reason);
             Json.respond(request, status, Problem.MEDIA_TYPE, problem);
         }
     }
