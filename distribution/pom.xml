@@ -35,6 +35,10 @@
       <version>${jspecify.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>1.28.0</version>
@@ -157,7 +161,7 @@
                 <data>
                   <type>file</type>
                   <src>${project.build.directory}/deb/ternmq.service</src>
-                  <dst>/lib/systemd/system/ternmq.service</dst>
+                  <dst>/usr/lib/systemd/system/ternmq.service</dst>
                 </data>
                 <data>
                   <type>file</type>

@@ -2,6 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
+- update-guard.yaml
 - ternmq.yaml
 images:
 - name: ternmq # where you have pushed the image that the Dockerfile makes

@@ -35,7 +35,7 @@ spec:
   serviceName: ternmq-nodes
   replicas: 3
   podManagementPolicy: Parallel # a new cluster begins when all its nodes are there
-  minReadySeconds: 30 # in an update, a node gets this long to fetch what it lacks before the next one stops
+  minReadySeconds: 30 # lets clients return to a node; Kubernetes ignores it before 1.34
   selector:
     matchLabels: {app.kubernetes.io/name: ternmq}
   template:
@@ -87,7 +87,7 @@ spec:
         - {name: http, containerPort: 8080}
         - {name: mqtt, containerPort: 1883}
         - {name: nodes, containerPort: 10912}
-        # A node answers clients while it knows who leads. One that waits for the others is alive all the same: it answers them.
+        # A node is ready once it has caught up with the leader. One that waits for the others is alive all the same.
         readinessProbe:
           httpGet: {path: /health/ready, port: http}
           periodSeconds: 5

@@ -6,6 +6,7 @@ image:
 imagePullSecrets: []
 
 # 1 is a single server; 3 or more are a cluster. Before you lower it, remove the last nodes with 'tern cluster remove'.
+# To raise it from 1, see docs/deploy.md.
 replicas: 1
 # Fixed once there is data.
 shards: 1
@@ -44,6 +45,11 @@ external:
 podDisruptionBudget:
   enabled: true
 
+# For a cluster: an admission policy makes an update wait while another node is not ready. It needs Kubernetes 1.30 and
+# the right to create policies. Without it, an upgrade replaces no pod, and you delete them one at a time.
+updateGuard:
+  enabled: true
+
 # Only other nodes may reach the inter-node ports, which trust every caller.
 networkPolicy:
   enabled: true
@@ -65,6 +71,8 @@ backup:
   bucket: ""
   claim: ""
   bucketSecret: "" # a secret with the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  serviceAccount: "" # for a bucket with auth=web-identity
+  encryptionSecret: "" # a secret whose entry backup.key encrypts the backups
   credentialsSecret: "" # once there are users: a secret whose entry credentials is an administrator's credentials file
   extraArgs: [] # such as --rate=64MiB or --trust=FILE
   resources:

@@ -10,6 +10,38 @@
 {{- else if gt (int .Values.replicas) 2 -}}true{{- end -}}
 {{- end -}}
 
+{{/* Not empty if an admission policy guards the rolling updates of a cluster. */}}
+{{- define "ternmq.hasUpdateGuard" -}}
+{{- if and (include "ternmq.isCluster" .) (dig "updateGuard" "enabled" true .Values.AsMap) (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) -}}true{{- end -}}
+{{- end -}}
+
+{{/* Policies have no namespace. */}}
+{{- define "ternmq.updateGuardName" -}}
+{{- printf "%s-update-guard.%s" (include "ternmq.name" .) .Release.Namespace -}}
+{{- end -}}
+
+{{/* Rejects changes of a running cluster or server that would hang or cost the quorum. 'helm template' sees neither. */}}
+{{- define "ternmq.checkUpgrade" -}}
+{{- $name := include "ternmq.name" . -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- if and $running (include "ternmq.isCluster" .) -}}
+{{- if not (contains "--set=cluster.nodes=" (toJson $running.spec.template.spec.containers)) -}}
+{{- fail (printf "replicas: a single server cannot become a cluster in a rolling update, because the new pods would wait for the old one forever. If it has users, put its /data/access.key into the secret %s. Then stop it with 'kubectl -n %s delete statefulset %s --cascade=foreground', which keeps its volume, and run this upgrade again" .Values.keySecret .Release.Namespace $name) -}}
+{{- end -}}
+{{- $wasGuarded := dig "metadata" "annotations" "ternmq.io/update-guard" "" $running -}}
+{{- $ready := dig "status" "readyReplicas" 0 $running | int -}}
+{{- if and (not $wasGuarded) (include "ternmq.hasUpdateGuard" .) -}}
+{{- /* Helm creates the policy only after it has changed the StatefulSet. */ -}}
+{{- if and (gt $ready 0) (lt $ready (int $running.spec.replicas)) -}}
+{{- fail (printf "only %d of %d nodes are ready, and no policy guards this update yet. Wait for the others, or upgrade with updateGuard.enabled=false, which replaces no pod" $ready (int $running.spec.replicas)) -}}
+{{- end -}}
+{{- else if and (not $wasGuarded) (ne $running.spec.updateStrategy.type "OnDelete") -}}
+{{- /* A server-side apply cannot remove the rollingUpdate that an earlier chart got by default. */ -}}
+{{- fail (printf `without the update guard, the StatefulSet must stop replacing pods by itself. Run this first: kubectl -n %s patch statefulset %s --type=merge -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'` .Release.Namespace $name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "ternmq.labels" -}}
 app.kubernetes.io/name: ternmq
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -3,6 +3,10 @@
 {{- if eq (empty .bucket) (empty .claim) }}
 {{- fail "backup.bucket and backup.claim (expected: exactly one of them)" }}
 {{- end }}
+{{- $destination := .bucket | default "/backup/ternmq" }}
+{{- if .encryptionSecret }}
+{{- $destination = printf "%s%sencryption-key=/etc/ternmq/backup/backup.key" $destination (contains "?" $destination | ternary "&" "?") }}
+{{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -21,6 +25,9 @@ spec:
             app.kubernetes.io/component: backup
         spec:
           {{- include "ternmq.pod" $ | nindent 10 }}
+          {{- with .serviceAccount }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           restartPolicy: Never
           containers:
           - name: backup
@@ -28,7 +35,7 @@ spec:
             command:
             - tern
             - backup
-            - {{ .bucket | default "/backup/ternmq" | quote }}
+            - {{ quote $destination }}
             - --connect={{ include "ternmq.name" $ }}:9876
             - --keep={{ int .keep }}
             {{- if .credentialsSecret }}
@@ -50,6 +57,9 @@ spec:
             {{- if .credentialsSecret }}
             - {name: user, mountPath: /etc/ternmq/user, readOnly: true}
             {{- end }}
+            {{- if .encryptionSecret }}
+            - {name: encryption, mountPath: /etc/ternmq/backup, readOnly: true}
+            {{- end }}
             {{- range $.Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -60,6 +70,9 @@ spec:
           {{- end }}
           {{- with .credentialsSecret }}
           - {name: user, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+          {{- end }}
+          {{- with .encryptionSecret }}
+          - {name: encryption, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
           {{- end }}
           {{- range $.Values.extraVolumes }}
           - {{ toJson . }}

@@ -2,17 +2,28 @@
 {{- $isCluster := include "ternmq.isCluster" . }}
 {{- $scheme := include "ternmq.requiresTls" . | empty | ternary "HTTP" "HTTPS" }}
 {{- $memory := printf "%dMi" (add .Values.heapMiB 384) }}
+{{- include "ternmq.checkUpgrade" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "ternmq.labels" . | nindent 4 }}
+  {{- if include "ternmq.hasUpdateGuard" . }}
+  annotations: {ternmq.io/update-guard: {{ include "ternmq.updateGuardName" . | quote }}}
+  {{- end }}
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel # a new cluster bootstraps once all its nodes are up
   {{- if $isCluster }}
-  minReadySeconds: 30 # in an update, a node gets this long to catch up before the next one stops
+  minReadySeconds: 30 # lets clients return to a node; Kubernetes ignores it before 1.34
+  updateStrategy:
+    {{- if include "ternmq.hasUpdateGuard" . }}
+    type: RollingUpdate
+    rollingUpdate: {partition: 0}
+    {{- else }}
+    type: OnDelete # an unguarded rolling update could stop a second node
+    {{- end }}
   {{- end }}
   selector:
     matchLabels: {{- include "ternmq.selector" . | nindent 6 }}
@@ -54,7 +65,7 @@ spec:
         {{- if $isCluster }}
         - {name: nodes, containerPort: 10912}
         {{- end }}
-        {{- /* A node that waits for a quorum is alive, but not ready. */}}
+        {{- /* A node that waits for a quorum or catches up is alive, but not ready. */}}
         {{- $alive := $isCluster | empty | ternary (dict "httpGet" (dict "path" "/health/live" "port" "http" "scheme" $scheme)) (dict "tcpSocket" (dict "port" "nodes")) | toYaml }}
         readinessProbe:
           httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}

@@ -21,6 +21,8 @@ serviceMonitor:
 backup:
   enabled: true
   claim: backups
+  serviceAccount: backup
+  encryptionSecret: backup
   credentialsSecret: admin
   extraArgs: [--rate=64MiB]
 extraVolumes: [{name: tls, secret: {secretName: tls}}]

@@ -10,7 +10,7 @@ if [ "$1" = --check ]; then
     exit
 fi
 
-unit() { sed -n "s/^$1=//p" /lib/systemd/system/ternmq.service; }
+unit() { sed -n "s/^$1=//p" /usr/lib/systemd/system/ternmq.service; }
 
 # A stand-in for systemctl start and stop, which does what the unit says, except for its sandbox.
 mkdir -p /run/systemd/system /usr/local/sbin

@@ -126,6 +126,9 @@ class HelmChartTest {
         assertThat(servers.at(CONTAINER + "/resources/limits/memory").asText()).isEqualTo("896Mi");
         assertThat(objects).containsKeys("PodDisruptionBudget/mq-ternmq", "ServiceMonitor/mq-ternmq");
 
+        assertThat(texts(objects.get("CronJob/mq-ternmq-backup").at("/spec/jobTemplate" + CONTAINER + "/command")))
+                .contains("/backup/ternmq?encryption-key=/etc/ternmq/backup/backup.key");
+
         JsonNode external = objects.get("Service/mq-ternmq-external");
         assertThat(numbers(external, "nodePort")).containsExactly(30081, 30080, 31883, 30876);
         assertThat(numbers(external, "targetPort")).containsExactly(10914, 8080, 1883, 10913);
@@ -166,6 +169,14 @@ class HelmChartTest {
             Program.start(directory, command).succeeds();
         }
         assertThat(directory.resolve("backup/ternmq")).isNotEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.29.0, OnDelete", "1.30.0, RollingUpdate"})
+    void aClusterRollsOnlyWhereAPolicyCanGuardIt(String version, String strategy) throws IOException {
+        JsonNode servers = render(CLUSTER, "--kube-version=" + version).get("StatefulSet/mq-ternmq");
+
+        assertThat(servers.at("/spec/updateStrategy/type").asText()).isEqualTo(strategy);
     }
 
     private static boolean selects(JsonNode selector, JsonNode labels) {

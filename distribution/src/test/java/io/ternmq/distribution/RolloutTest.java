@@ -1,0 +1,176 @@
+package io.ternmq.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Updates the deployments under Kubernetes' own controller. The test plays the kubelet: it sets the pods' status. */
+class RolloutTest {
+    private static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath();
+    private static final String CLUSTER = "replicas=3,keySecret=key";
+
+    @TempDir
+    static Path directory;
+
+    private static ControlPlane kubernetes;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(ControlPlane.isInstalled(), "kube-apiserver, kube-controller-manager, etcd or helm is missing");
+        kubernetes = new ControlPlane(directory);
+        kubernetes.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (kubernetes != null) {
+            kubernetes.close();
+        }
+    }
+
+    @Test
+    void anUpdateNeverTakesASecondNodeDown() throws Exception {
+        String space = "update";
+        helm(space, CLUSTER + ",image.tag=old").succeeds();
+        startPods(space, "ternmq:old", 0, 1, 2);
+        setReady(space, 0, false);
+        patiently().until(() -> !kubernetes.mayControllerDelete(pod(space, 2)));
+
+        helm(space, CLUSTER + ",image.tag=new").succeeds();
+        patiently().until(() -> events(space).contains("another TernMQ node is not ready"));
+        assertThat(images(space)).containsExactly("ternmq:old", "ternmq:old", "ternmq:old");
+
+        setReady(space, 0, true);
+        for (int number = 2; number >= 0; number--) {
+            int replaced = number;
+            patiently().until(() -> images(space).get(replaced).equals("ternmq:new"));
+            assertThat(images(space).subList(0, number)).allMatch("ternmq:old"::equals);
+            setReady(space, number, true);
+        }
+    }
+
+    @Test
+    void oneServerBecomesAClusterOnlyWithAllPodsStartingTogether() throws Exception {
+        String space = "grow";
+        helm(space, "image.tag=old").succeeds();
+        startPods(space, "ternmq:old", 0);
+
+        assertThat(helm(space, CLUSTER).fails()).contains("kubectl -n grow delete statefulset ternmq");
+
+        kubernetes.send("DELETE", sets(space) + "/ternmq", "");
+        kubernetes.send("DELETE", pod(space, 0), ""); // as the garbage collector would
+        helm(space, CLUSTER + ",image.tag=new").succeeds();
+        startPods(space, "ternmq:new", 0, 1, 2);
+    }
+
+    @Test
+    void withoutTheGuardPodsAreNotReplacedAutomatically() throws Exception {
+        String space = "manual";
+        helm(space, CLUSTER).succeeds();
+        helm(space, CLUSTER + ",updateGuard.enabled=false").succeeds();
+
+        assertThat(kubernetes
+                        .get(sets(space) + "/ternmq")
+                        .at("/spec/updateStrategy/type")
+                        .asText())
+                .isEqualTo("OnDelete");
+        startPods(space, "ternmq:latest", 0, 1, 2);
+    }
+
+    @Test
+    void thePlainManifestsHaveTheSameGuard() throws Exception {
+        String space = "default";
+        for (String file : List.of("update-guard.yaml", "ternmq.yaml")) {
+            for (String document :
+                    Files.readString(DEPLOY.resolve("kubernetes").resolve(file)).split("(?m)^---$", -1)) {
+                String policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic";
+                String path = document.contains("\nkind: StatefulSet\n")
+                        ? sets(space)
+                        : policies + (document.contains("PolicyBinding\n") ? "ybindings" : "ies");
+                if (document.matches("(?s).*\nkind: (StatefulSet|ValidatingAdmission\\w+)\n.*")) {
+                    assertThat(kubernetes.send("POST", path, document).body()).doesNotContain("\"Failure\"");
+                }
+            }
+        }
+        startPods(space, "ternmq", 0, 1, 2);
+        setReady(space, 0, false);
+
+        patiently().until(() -> !kubernetes.mayControllerDelete(pod(space, 2)));
+        assertThat(kubernetes.mayControllerDelete(pod(space, 0))).isTrue();
+        // Leaves nothing that would guard the other tests' pods.
+        kubernetes.send(
+                "DELETE",
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/ternmq-update-guard",
+                "");
+    }
+
+    private static Program helm(String space, String values) throws IOException {
+        return kubernetes.run(
+                "helm upgrade --install --create-namespace --disable-openapi-validation -n " + space + " --set "
+                        + values + " ternmq",
+                DEPLOY.resolve("helm/ternmq").toString());
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(Duration.ofMinutes(3));
+    }
+
+    private static String sets(String space) {
+        return "/apis/apps/v1/namespaces/" + space + "/statefulsets";
+    }
+
+    private static String pod(String space, int number) {
+        return "/api/v1/namespaces/" + space + "/pods/ternmq-" + number;
+    }
+
+    private static String events(String space) throws Exception {
+        return kubernetes.get("/api/v1/namespaces/" + space + "/events").toString();
+    }
+
+    /** Returns the image of each of three pods; empty for a missing one. */
+    private static List<String> images(String space) throws Exception {
+        List<String> images = new ArrayList<>();
+        for (int number = 0; number < 3; number++) {
+            images.add(kubernetes
+                    .get(pod(space, number))
+                    .at("/spec/containers/0/image")
+                    .asText());
+        }
+        return images;
+    }
+
+    private static void startPods(String space, String image, int... numbers) throws Exception {
+        for (int number : numbers) {
+            patiently().until(() -> images(space).get(number).equals(image));
+            setReady(space, number, true);
+        }
+        patiently().until(() -> {
+            JsonNode set = kubernetes.get(sets(space) + "/ternmq");
+            return set.at("/status/readyReplicas").asInt() == numbers.length;
+        });
+    }
+
+    private static void setReady(String space, int number, boolean isReady) throws Exception {
+        String status = """
+                {"status": {"phase": "Running", "conditions": [
+                  {"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
+                """.formatted(isReady ? "True" : "False");
+        assertThat(kubernetes
+                        .send("PATCH", pod(space, number) + "/status", status)
+                        .statusCode())
+                .isEqualTo(200);
+    }
+}
