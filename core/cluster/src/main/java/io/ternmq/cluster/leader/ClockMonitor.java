@@ -63,7 +63,7 @@ public final class ClockMonitor implements AutoCloseable {
     }
 
     private void compare(Nodes current, Peers peers) {
-        var aheadMs = new long[current.group().getPeers().size()];
+        var aheadMs = new long[current.group().getPeers().size() + 1]; // a joining node is not in the group yet
         int count = 1; // slot 0 is this node, with offset 0
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             long unusedMs =
