@@ -1,14 +1,14 @@
 package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Setup;
-import io.ternmq.checker.target.Applications;
-import io.ternmq.checker.target.DatabaseTarget;
-import io.ternmq.checker.target.FileTarget;
-import io.ternmq.checker.target.ServerTarget;
-import io.ternmq.checker.target.ServerTarget.Layout;
-import io.ternmq.checker.target.Target;
-import io.ternmq.checker.target.Testbed;
-import io.ternmq.checker.target.Version;
+import io.ternmq.checker.testbed.Applications;
+import io.ternmq.checker.testbed.DatabaseTarget;
+import io.ternmq.checker.testbed.FileTarget;
+import io.ternmq.checker.testbed.ServerTarget;
+import io.ternmq.checker.testbed.ServerTarget.Layout;
+import io.ternmq.checker.testbed.Target;
+import io.ternmq.checker.testbed.Testbed;
+import io.ternmq.checker.testbed.Version;
 import io.ternmq.checker.workload.Protocol;
 import io.ternmq.jdbc.server.DatabaseKind;
 import java.util.EnumSet;

@@ -20,8 +20,8 @@ class LayoutTest {
             .definedBy("..checker.client")
             .layer("workload")
             .definedBy("..checker.workload")
-            .layer("target")
-            .definedBy("..checker.target")
+            .layer("testbed")
+            .definedBy("..checker.testbed")
             .layer("fault")
             .definedBy("..checker.fault")
             .whereLayer("history")
@@ -32,8 +32,8 @@ class LayoutTest {
             .mayOnlyAccessLayers("history")
             .whereLayer("workload")
             .mayOnlyAccessLayers("history", "client")
-            .whereLayer("target")
+            .whereLayer("testbed")
             .mayOnlyAccessLayers("history", "client")
             .whereLayer("fault")
-            .mayOnlyAccessLayers("history", "target");
+            .mayOnlyAccessLayers("history", "testbed");
 }

@@ -1,6 +1,6 @@
 package io.ternmq.checker;
 
-import io.ternmq.checker.target.Version;
+import io.ternmq.checker.testbed.Version;
 import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.ternmq.checker.fault;
 
-import io.ternmq.checker.target.Machine;
-import io.ternmq.checker.target.NodeFiles;
-import io.ternmq.checker.target.Procedures;
+import io.ternmq.checker.testbed.Machine;
+import io.ternmq.checker.testbed.NodeFiles;
+import io.ternmq.checker.testbed.Procedures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.ternmq.checker.fault;
 
 import io.ternmq.checker.history.Time;
-import io.ternmq.checker.target.Disk;
-import io.ternmq.checker.target.FaultLibrary;
-import io.ternmq.checker.target.FaultLibrary.Setting;
-import io.ternmq.checker.target.Machine;
+import io.ternmq.checker.testbed.Disk;
+import io.ternmq.checker.testbed.FaultLibrary;
+import io.ternmq.checker.testbed.FaultLibrary.Setting;
+import io.ternmq.checker.testbed.Machine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

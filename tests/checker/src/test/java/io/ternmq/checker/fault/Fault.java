@@ -5,7 +5,7 @@ import static io.ternmq.checker.fault.Setup.DATABASE;
 import static io.ternmq.checker.fault.Setup.FILE;
 import static io.ternmq.checker.fault.Setup.SERVER;
 
-import io.ternmq.checker.target.Procedures;
+import io.ternmq.checker.testbed.Procedures;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,13 +1,13 @@
 package io.ternmq.checker.fault;
 
 import io.ternmq.checker.history.Time;
-import io.ternmq.checker.target.DatabaseTarget;
-import io.ternmq.checker.target.Machine;
-import io.ternmq.checker.target.Network;
-import io.ternmq.checker.target.ServerTarget;
-import io.ternmq.checker.target.Target;
-import io.ternmq.checker.target.Testbed;
-import io.ternmq.checker.target.Version;
+import io.ternmq.checker.testbed.DatabaseTarget;
+import io.ternmq.checker.testbed.Machine;
+import io.ternmq.checker.testbed.Network;
+import io.ternmq.checker.testbed.ServerTarget;
+import io.ternmq.checker.testbed.Target;
+import io.ternmq.checker.testbed.Testbed;
+import io.ternmq.checker.testbed.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ternmq.checker.fault;
 
-import io.ternmq.checker.target.Machine;
+import io.ternmq.checker.testbed.Machine;
 import java.util.List;
 
 /** Dropped packets. A server's peers are the other nodes of its cluster, or else its clients. */

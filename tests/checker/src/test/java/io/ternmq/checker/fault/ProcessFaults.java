@@ -3,9 +3,9 @@ package io.ternmq.checker.fault;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
-import io.ternmq.checker.target.DatabaseTarget;
-import io.ternmq.checker.target.FaultLibrary.Setting;
-import io.ternmq.checker.target.Machine;
+import io.ternmq.checker.testbed.DatabaseTarget;
+import io.ternmq.checker.testbed.FaultLibrary.Setting;
+import io.ternmq.checker.testbed.Machine;
 import java.time.Duration;
 import java.util.List;
 

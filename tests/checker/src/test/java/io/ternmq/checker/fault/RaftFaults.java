@@ -1,10 +1,10 @@
 package io.ternmq.checker.fault;
 
 import io.ternmq.checker.history.Time;
-import io.ternmq.checker.target.FaultLibrary.Setting;
-import io.ternmq.checker.target.Machine;
-import io.ternmq.checker.target.Network;
-import io.ternmq.checker.target.NodeFiles;
+import io.ternmq.checker.testbed.FaultLibrary.Setting;
+import io.ternmq.checker.testbed.Machine;
+import io.ternmq.checker.testbed.Network;
+import io.ternmq.checker.testbed.NodeFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -127,8 +127,12 @@ final class DatabaseWorkload {
 
     /** As a pool does with a connection that failed. */
     private void discardConnection() {
-        try (Connection unused = connections.get()) {
-            connections.remove();
+        Connection broken = connections.get();
+        connections.remove();
+        try {
+            if (broken != null) {
+                broken.close();
+            }
         } catch (SQLException e) {
             // it was broken already
         }

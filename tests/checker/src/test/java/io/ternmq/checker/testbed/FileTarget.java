@@ -1,0 +1,51 @@
+package io.ternmq.checker.testbed;
+
+import java.util.List;
+import java.util.Random;
+
+/** A {@code file:} queue inside the first application. */
+public final class FileTarget implements Target {
+    private final Applications applications;
+    private final Machine machine;
+
+    public FileTarget(Applications applications, Version version) {
+        this.applications = applications;
+        machine = applications.first();
+        install(machine, version);
+    }
+
+    @Override
+    public void start() {
+        machine.release();
+    }
+
+    @Override
+    public List<Machine> servers() {
+        return List.of(machine);
+    }
+
+    @Override
+    public List<Machine> clients() {
+        return List.of();
+    }
+
+    @Override
+    public List<Machine> restartableClients() {
+        return List.of();
+    }
+
+    @Override
+    public Machine leader(Random random) {
+        return machine;
+    }
+
+    @Override
+    public List<Machine> upgradeOrder() {
+        return servers();
+    }
+
+    @Override
+    public void install(Machine upgraded, Version version) {
+        applications.install(upgraded, version, "file:" + machine.data(), List.of());
+    }
+}

@@ -1,0 +1,292 @@
+package io.ternmq.checker.testbed;
+
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import io.ternmq.checker.testbed.FaultLibrary.Setting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A host with an address, a disk, a clock and one supervised service. Faults may overlap: the service runs while no
+ * fault holds it down, and starts out held down once. Thread-safe.
+ */
+public final class Machine {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(90);
+
+    private final String name;
+    private final String address;
+    private final Path diskDirectory;
+    private final Path log;
+    private final Recorder recorder;
+    private final FaultLibrary faults;
+    private final Map<String, String> environment;
+    private Disk disk;
+    private List<String> command = List.of();
+    private Process process;
+    private boolean isStopping;
+    private boolean mayExit;
+    private int holds = 1;
+    private int pauses;
+    private long crashesSeen;
+    private boolean crashCutsPower;
+    private long restartMicros;
+
+    Machine(String name, String address, Testbed testbed) {
+        this.name = name;
+        this.address = address;
+        this.diskDirectory = testbed.scratch().resolve(name);
+        this.log = testbed.output().resolve(name + ".log");
+        this.recorder = testbed.recorder();
+        this.faults = new FaultLibrary(testbed.library(), diskDirectory, address);
+        this.environment = testbed.environment();
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String address() {
+        return address;
+    }
+
+    public FaultLibrary faults() {
+        return faults;
+    }
+
+    public synchronized Disk disk() {
+        if (disk == null) {
+            disk = new Disk(diskDirectory);
+        }
+        return disk;
+    }
+
+    /** Returns the service's data directory. */
+    public Path data() {
+        Disk unused = disk();
+        return diskDirectory.resolve("data");
+    }
+
+    /** Sets the command of the service's next start. */
+    synchronized void install(List<String> newCommand) {
+        command = List.copyOf(newCommand);
+    }
+
+    /** For a service whose exits are no violation. */
+    synchronized void expectExits() {
+        mayExit = true;
+    }
+
+    /** Kills the service, and holds it down until {@link #release}. */
+    public synchronized void kill() {
+        noticeExit();
+        holds++;
+        killProcesses();
+    }
+
+    /** Like {@link #kill}, but with SIGTERM first, as an init system does. */
+    public void stop() {
+        Process stopping;
+        synchronized (this) {
+            noticeExit();
+            holds++;
+            stopping = process;
+            isStopping = true;
+        }
+        if (stopping != null) {
+            note("SIGTERM");
+            stopping.destroy();
+            boolean unused = Time.await(STOP_TIMEOUT, () -> !stopping.isAlive());
+        }
+        synchronized (this) {
+            killProcesses();
+        }
+    }
+
+    /** Like {@link #kill}, but the disk loses what was not fsynced. */
+    public synchronized void cutPower() {
+        noticeExit();
+        holds++;
+        signal("STOP");
+        note("power loss");
+        disk().cutPower(this::killProcesses);
+    }
+
+    public synchronized void release() {
+        holds--;
+        supervise();
+    }
+
+    public synchronized void pause() {
+        pauses++;
+        signal("STOP");
+    }
+
+    public synchronized void resume() {
+        if (--pauses == 0) {
+            signal("CONT");
+        }
+    }
+
+    synchronized boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    /** Makes the next process that reaches this many changes to the disk die there. */
+    public synchronized void setCrashPoint(int steps, boolean cutsPower) {
+        crashCutsPower = cutsPower;
+        faults.set(Setting.STEPS_TO_CRASH, steps);
+    }
+
+    /** Waits for the crash point, and removes it if it is not reached in time. */
+    public void awaitCrashPoint(Duration timeout) {
+        boolean unused = Time.await(timeout, () -> faults.get(Setting.STEPS_TO_CRASH) <= 0);
+        faults.set(Setting.STEPS_TO_CRASH, 0);
+        supervise();
+    }
+
+    /** Restarts the service if it has exited, like an init system. */
+    synchronized void supervise() {
+        noticeExit();
+        if (process == null && holds == 0 && pauses == 0 && Time.nowMicros() >= restartMicros) {
+            note("start");
+            isStopping = false;
+            process = launch(command, ProcessBuilder.Redirect.appendTo(log.toFile()));
+        }
+    }
+
+    private void noticeExit() {
+        if (process == null || process.isAlive()) {
+            return;
+        }
+        int status = process.exitValue();
+        process = null;
+        if (!noticeCrash() && !isStopping) {
+            restartMicros = Time.nowMicros() + Time.SECOND_MICROS;
+            recorder.record(
+                    Operation.of(name, Type.EXIT).value(status).detail("see " + log.getFileName()),
+                    mayExit || (disk != null && disk.wasFullRecently()) ? Outcome.OK : Outcome.FAILED,
+                    Time.nowMicros());
+        }
+    }
+
+    /** Returns whether a process has died at the crash point since the last call. */
+    private boolean noticeCrash() {
+        long crashes = faults.get(Setting.CRASHES);
+        if (crashes == crashesSeen) {
+            return false;
+        }
+        crashesSeen = crashes;
+        if (crashCutsPower) {
+            note("power loss");
+            disk().cutPower(this::killProcesses);
+        }
+        return true;
+    }
+
+    /** Runs a command on this machine, and returns its standard output if it succeeds. */
+    Optional<String> execute(List<String> words) {
+        note("$ " + String.join(" ", words));
+        try {
+            Path output = Files.createTempFile(diskDirectory.getParent(), name, ".out");
+            Process running = launch(words, ProcessBuilder.Redirect.to(output.toFile()));
+            if (!running.waitFor(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                running.destroyForcibly().waitFor();
+            }
+            String text = Files.readString(output);
+            note("exit status " + running.exitValue() + ": " + text.strip());
+            synchronized (this) {
+                boolean unused = process == null && noticeCrash();
+            }
+            return running.exitValue() == 0 ? Optional.of(text) : Optional.empty();
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Process launch(List<String> words, ProcessBuilder.Redirect output) {
+        var builder = new ProcessBuilder(words)
+                .directory(diskDirectory.getParent().toFile())
+                .redirectOutput(output)
+                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().putAll(environment);
+        builder.environment().putAll(faults.environment());
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void killProcesses() {
+        if (process == null) {
+            return;
+        }
+        if (process.isAlive()) {
+            signal("STOP"); // so that it starts no more children
+            note("SIGKILL");
+        }
+        List<ProcessHandle> all = processes();
+        all.forEach(ProcessHandle::destroyForcibly);
+        process.onExit().join();
+        boolean unused = Time.await(
+                STOP_TIMEOUT, Duration.ofMillis(5), () -> all.stream().noneMatch(ProcessHandle::isAlive));
+        process = null;
+        crashesSeen = faults.get(Setting.CRASHES);
+    }
+
+    private List<ProcessHandle> processes() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
+    }
+
+    private void signal(String signal) {
+        if (process != null) {
+            List<Object> words = new ArrayList<>(List.of("sh", "-c", "kill -" + signal + " \"$@\"", "kill"));
+            processes().forEach(each -> words.add(each.pid()));
+            boolean unused = Shell.succeeds(words.toArray()); // some may have exited
+        }
+    }
+
+    /** Deletes the data directory. The service must be down. */
+    void wipe() {
+        note("empty data directory");
+        Shell.run("rm", "-rf", data());
+        sync();
+    }
+
+    /** Makes the operator's own changes to the disk durable. */
+    public void sync() {
+        Shell.run("sync", "-f", diskDirectory);
+    }
+
+    /** Writes a line into the service's log. */
+    public void note(String text) {
+        try {
+            String line = "---- " + LocalTime.now(ZoneOffset.UTC) + " " + text + "\n";
+            Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

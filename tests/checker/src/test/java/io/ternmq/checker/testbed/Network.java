@@ -1,0 +1,75 @@
+package io.ternmq.checker.testbed;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** The firewall between the loopback addresses of the machines. Thread-safe. */
+public final class Network {
+    private final List<String> rules = new ArrayList<>();
+
+    /** A change to the network that can be undone. */
+    public interface Cut {
+        void heal();
+    }
+
+    Network() {
+        Shell.run("ip", "link", "set", "lo", "up");
+        Shell.run(
+                "nft",
+                "table ip run { chain input { type filter hook input priority 0; };"
+                        + " chain output { type nat hook output priority -100; }; }");
+    }
+
+    /** Drops the packets from the sources to the destinations, but not those in the other direction. */
+    public Cut drop(Collection<Machine> sources, Collection<Machine> destinations) {
+        return add(links(sources, destinations, "drop"));
+    }
+
+    /** Drops the packets between the two sides. */
+    public Cut separate(Collection<Machine> side, Collection<Machine> otherSide) {
+        List<String> both = links(side, otherSide, "drop");
+        both.addAll(links(otherSide, side, "drop"));
+        return add(both);
+    }
+
+    public Cut dropPercent(Collection<Machine> sources, Collection<Machine> destinations, int percent) {
+        return add(links(sources, destinations, "numgen random mod 100 < " + percent + " drop"));
+    }
+
+    private static List<String> links(Collection<Machine> sources, Collection<Machine> destinations, String action) {
+        List<String> links = new ArrayList<>();
+        for (Machine source : sources) {
+            destinations.stream()
+                    .filter(destination -> !destination.equals(source))
+                    .forEach(destination -> links.add(
+                            "ip saddr " + source.address() + " ip daddr " + destination.address() + " " + action));
+        }
+        return links;
+    }
+
+    private synchronized Cut add(List<String> added) {
+        rules.addAll(added);
+        apply();
+        return () -> remove(added);
+    }
+
+    private synchronized void remove(List<String> added) {
+        added.forEach(rules::remove);
+        apply();
+    }
+
+    private void apply() {
+        var script = new StringBuilder("flush chain ip run input");
+        rules.forEach(rule -> script.append("; add rule ip run input ").append(rule));
+        Shell.run("nft", script);
+    }
+
+    /** Sends new connections for a virtual address to the machine. */
+    synchronized void redirect(String virtualAddress, Machine machine) {
+        Shell.run(
+                "nft",
+                "flush chain ip run output; add rule ip run output ip daddr " + virtualAddress + " dnat to "
+                        + machine.address());
+    }
+}

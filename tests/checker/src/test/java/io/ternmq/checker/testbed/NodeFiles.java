@@ -1,0 +1,67 @@
+package io.ternmq.checker.testbed;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** One shard's files on a machine, as the manual lists them. They can change or vanish at any time. */
+public record NodeFiles(Machine machine, int shard) {
+    private static final Pattern TERM = Pattern.compile("term=(\\d+)");
+
+    /** Returns the parent of {@code shard-0} and {@code cluster}. */
+    Path root() {
+        return shard == 0 ? machine.data() : machine.data().resolve("shards").resolve(Integer.toString(shard));
+    }
+
+    /** Returns the commit log's segments, oldest first. */
+    public List<Path> segments() {
+        return list(root().resolve("shard-0/log"), "\\d+\\.log");
+    }
+
+    /** Returns the checkpoints, oldest first. */
+    public List<Path> checkpoints() {
+        return list(root().resolve("shard-0"), "checkpoint-\\d+");
+    }
+
+    public List<Path> indexes() {
+        return list(root().resolve("shard-0/index"), ".*");
+    }
+
+    public List<Path> raftSegments() {
+        return raftFiles("log_.*");
+    }
+
+    private List<Path> raftFiles(String pattern) {
+        return list(root().resolve("cluster/raft"), ".*").stream()
+                .flatMap(group -> list(group.resolve("current"), pattern).stream())
+                .toList();
+    }
+
+    /** Returns the stored Raft term, or -1. */
+    public long term() {
+        try {
+            for (Path file : raftFiles("raft-meta")) {
+                Matcher term = TERM.matcher(Files.readString(file));
+                return term.find() ? Long.parseLong(term.group(1)) : -1;
+            }
+        } catch (IOException e) {
+            // it is being replaced
+        }
+        return -1;
+    }
+
+    private static List<Path> list(Path directory, String pattern) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().matches(pattern))
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
+    }
+}

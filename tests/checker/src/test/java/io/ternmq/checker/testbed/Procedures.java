@@ -1,0 +1,171 @@
+package io.ternmq.checker.testbed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The procedures of {@code docs/cluster.md} and {@code docs/backup.md}. Each one is interrupted at crash points, and
+ * then repeated as the manual says. Not thread-safe.
+ */
+public final class Procedures {
+    private static final Duration CRASH_POINT_TIMEOUT = Duration.ofSeconds(8);
+
+    private final ServerTarget target;
+    private final Random random;
+    private final List<Machine> members;
+
+    public Procedures(ServerTarget target, Random random) {
+        this.target = target;
+        this.random = random;
+        this.members = target.members();
+    }
+
+    /** Starts a machine that is held down, and crashes it once or twice within its first changes to the disk. */
+    public static void startThroughCrashPoints(Machine machine, int stepsPerShard, int shards, Random random) {
+        int steps = stepsPerShard * (1 + random.nextInt(shards));
+        machine.setCrashPoint(1 + random.nextInt(steps), random.nextBoolean());
+        machine.release();
+        machine.awaitCrashPoint(CRASH_POINT_TIMEOUT);
+        if (random.nextBoolean()) {
+            machine.setCrashPoint(1 + random.nextInt(steps), random.nextBoolean());
+            machine.awaitCrashPoint(CRASH_POINT_TIMEOUT);
+        }
+    }
+
+    /** Replaces a node by an empty one with the same address. */
+    public void replace(Machine machine) {
+        machine.kill();
+        joinEmpty(machine);
+    }
+
+    private void joinEmpty(Machine machine) {
+        machine.wipe();
+        target.join(machine);
+        startThroughCrashPoints(machine, 30, target.layout().shards(), random);
+    }
+
+    /** Adds the spare machine, or removes a node if there is no spare. */
+    public void resize() {
+        for (Machine spare : target.hosts()) {
+            if (!members.contains(spare)) {
+                members.add(spare);
+                joinEmpty(spare);
+                return;
+            }
+        }
+        Machine leaving = members.get(random.nextInt(members.size()));
+        leaving.stop();
+        members.remove(leaving);
+        Testbed.insist(
+                "remove " + leaving, () -> target.ternCluster(random, "remove", ServerTarget.brokerAddress(leaving)));
+    }
+
+    /** Rebuilds the cluster from the longest logs. Every node survives, so nothing may be lost. */
+    public void rescue() {
+        members.forEach(Machine::kill);
+        Map<Machine, JsonNode> positions = new HashMap<>();
+        for (Machine member : members) {
+            Testbed.insist(
+                    "inspect " + member,
+                    () -> target.tern(member, "cluster", "rescue", "--data", member.data(), "--json")
+                            .map(json -> positions.put(member, parse(json)) == null)
+                            .isPresent());
+        }
+        Machine first = longest(positions, 0);
+        for (int shard = 1; shard < target.layout().shards(); shard++) {
+            Machine source = longest(positions, shard);
+            if (!source.equals(first)) {
+                Path directory = new NodeFiles(first, shard).root();
+                Shell.run("rm", "-rf", directory);
+                Shell.run("cp", "-a", new NodeFiles(source, shard).root(), directory);
+            }
+        }
+        first.sync();
+        repeatThroughCrashPoint(
+                first,
+                "rescue",
+                12,
+                () -> target.tern(first, "cluster", "rescue", "--data", first.data(), "--yes")
+                        .isPresent());
+        foundAround(first);
+    }
+
+    private Machine longest(Map<Machine, JsonNode> positions, int shard) {
+        Machine longest = members.get(0);
+        for (Machine member : members) {
+            if (position(positions.get(member), shard) > position(positions.get(longest), shard)) {
+                longest = member;
+            }
+        }
+        return longest;
+    }
+
+    private static long position(JsonNode report, int shard) {
+        return (shard == 0 ? report : report.path("shards").path(shard))
+                .path("position")
+                .asLong(-1);
+    }
+
+    private static JsonNode parse(String json) {
+        try {
+            return new ObjectMapper().readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Takes a backup while no client can reach the servers, loses all disks, and restores the backup. The clients have
+     * seen nothing that the backup lacks, so nothing may be lost.
+     */
+    public void restore() {
+        Network.Cut cut = target.testbed().network().separate(target.clients(), target.hosts());
+        Path backups = target.backups();
+        Machine first = members.get(random.nextInt(members.size()));
+        Testbed.insist(
+                "take a backup",
+                () -> target.tern(first, "backup", backups, "--connect", ServerTarget.brokerAddress(first))
+                        .isPresent());
+        members.forEach(Machine::kill);
+        cut.heal();
+        first.wipe();
+        repeatThroughCrashPoint(
+                first,
+                "restore",
+                20,
+                () -> target.tern(first, "restore", backups, "--data", first.data(), "--hold", "1s")
+                        .isPresent());
+        foundAround(first);
+    }
+
+    private void repeatThroughCrashPoint(Machine machine, String name, int stepsPerShard, BooleanSupplier command) {
+        machine.setCrashPoint(1 + random.nextInt(stepsPerShard * target.layout().shards()), random.nextBoolean());
+        boolean isDone = command.getAsBoolean();
+        machine.awaitCrashPoint(Duration.ZERO);
+        if (!isDone && !command.getAsBoolean()) {
+            throw new IllegalStateException("the interrupted " + name + " cannot be repeated; see " + machine + ".log");
+        }
+    }
+
+    /** Starts a cluster of one, and lets the other members join it with empty directories. All are held down. */
+    private void foundAround(Machine first) {
+        target.bootstrap(first, List.of(first));
+        first.release();
+        for (Machine member : members) {
+            if (!member.equals(first)) {
+                member.wipe();
+                target.join(member);
+                member.release();
+            }
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.ternmq.checker.testbed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.ternmq.checker.client.Rest;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Processes of {@code tern server}: one standalone server, or the nodes of a cluster and a spare machine. */
+public final class ServerTarget implements Target {
+    static final int PORT = 10_911;
+    private static final int PORTS_PER_SHARD = 10;
+    private static final int LAG_ENTRIES_MAX = 50;
+    private static final JsonNode EMPTY = MissingNode.getInstance();
+
+    private final Testbed testbed;
+    private final Applications applications;
+    private final Layout layout;
+    private final Version applicationVersion;
+    private final List<String> settings = new ArrayList<>();
+    private final List<Machine> hosts;
+    private final List<Machine> members = new CopyOnWriteArrayList<>();
+    private final Map<Machine, Version> versions = new ConcurrentHashMap<>();
+    private final Map<Machine, List<String>> bootstrapFlags = new ConcurrentHashMap<>();
+    private final Optional<NodeCertificates> certificates;
+    private final Rest rest = new Rest(Duration.ofSeconds(2));
+
+    /** @param replicas 0 for every node */
+    public record Layout(int nodes, int shards, int replicas) {
+        public boolean isCluster() {
+            return nodes > 1;
+        }
+    }
+
+    /** @param random chooses the segment size, and whether nodes use TLS */
+    public ServerTarget(
+            Testbed testbed,
+            Applications applications,
+            Layout layout,
+            Version version,
+            Version applicationVersion,
+            Random random) {
+        this.testbed = testbed;
+        this.applications = applications;
+        this.layout = layout;
+        this.applicationVersion = applicationVersion;
+        hosts = IntStream.rangeClosed(1, layout.isCluster() ? layout.nodes() + 1 : 1)
+                .mapToObj(number -> testbed.add("node" + number, 10 + number))
+                .toList();
+        members.addAll(hosts.subList(0, layout.nodes()));
+        settings.addAll(List.of(
+                "mqtt.port=1883",
+                "log.segment-size=" + (random.nextBoolean() ? "256KiB" : "4MiB"),
+                "log.checkpoint-size=512KiB",
+                "transaction.timeout=3s",
+                "transaction.check-interval=5s",
+                "transaction.check-max=1000"));
+        settings.addAll(
+                layout.isCluster()
+                        ? List.of(
+                                "cluster.shards=" + layout.shards(),
+                                "cluster.replicas=" + layout.replicas(),
+                                "cluster.balance-delay=5s")
+                        : List.of("server.shards=" + layout.shards()));
+        certificates = layout.isCluster() && random.nextInt(3) == 0
+                ? Optional.of(new NodeCertificates(testbed.scratch(), hosts))
+                : Optional.empty();
+        hosts.forEach(host -> versions.put(host, version));
+    }
+
+    @Override
+    public void start() {
+        for (Machine member : members) {
+            bootstrap(member, members);
+            member.release();
+        }
+        Testbed.insist("start the servers", this::isInSync);
+        if (layout.isCluster()) {
+            watchElections();
+        }
+        String address =
+                hosts.stream().map(ServerTarget::brokerAddress).collect(Collectors.joining(",", "tern://", ""));
+        applications.start(applicationVersion, address, hosts);
+    }
+
+    private void watchElections() {
+        Map<String, Long> terms = new HashMap<>();
+        Testbed.repeat("elections", () -> {
+            for (int shard = 0; shard < layout.shards(); shard++) {
+                for (Machine member : members) {
+                    long term = new NodeFiles(member, shard).term();
+                    Long before = term < 0 ? null : terms.put(member + "/" + shard, term);
+                    if (before != null && before != term) {
+                        testbed.recorder()
+                                .record(Operation.of(member.name(), Type.ELECTION)
+                                        .key("shard " + shard)
+                                        .value(term));
+                    }
+                }
+            }
+        });
+    }
+
+    static String brokerAddress(Machine machine) {
+        return machine.address() + ":" + PORT;
+    }
+
+    /** Makes the machine one of the first nodes of a new cluster, at its next start. */
+    void bootstrap(Machine machine, List<Machine> firstNodes) {
+        bootstrapFlags.put(machine, layout.isCluster() ? List.of("--cluster", addresses(firstNodes)) : List.of());
+        install(machine, versions.get(machine));
+    }
+
+    /** Makes the machine join the other members, at its next start. */
+    void join(Machine machine) {
+        List<Machine> others =
+                members.stream().filter(other -> !other.equals(machine)).toList();
+        bootstrapFlags.put(machine, List.of("--join", addresses(others)));
+        install(machine, versions.get(machine));
+    }
+
+    private static String addresses(List<Machine> machines) {
+        return machines.stream().map(ServerTarget::brokerAddress).collect(Collectors.joining(","));
+    }
+
+    @Override
+    public void install(Machine machine, Version version) {
+        versions.put(machine, version);
+        List<String> command =
+                version.tern("server", "--data", machine.data(), "--host", machine.address(), "--port", PORT);
+        command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
+        settings.forEach(setting -> command.addAll(List.of("--set", setting)));
+        certificates.ifPresent(files ->
+                command.addAll(List.of("--config", files.settings(machine).toString())));
+        machine.install(command);
+    }
+
+    /** Runs {@code tern} on the machine, and returns its output if it succeeds. */
+    Optional<String> tern(Machine machine, Object... arguments) {
+        return machine.execute(versions.get(machine).tern(arguments));
+    }
+
+    /** Runs {@code tern cluster} against a random member. */
+    boolean ternCluster(Random random, String command, String argument) {
+        Machine member = members.get(random.nextInt(members.size()));
+        List<Object> words = new ArrayList<>(List.of("cluster", command, argument, "--node", brokerAddress(member)));
+        certificates.ifPresent(files -> words.addAll(List.of("--config", files.settings(member))));
+        return tern(member, words.toArray()).isPresent();
+    }
+
+    /** Asks once for a transfer, which may fail. */
+    public void transferLeadership(Machine machine, int shard, Random random) {
+        boolean unused = ternCluster(random, "transfer", machine.address() + ":" + (PORT + shard * PORTS_PER_SHARD));
+    }
+
+    public Layout layout() {
+        return layout;
+    }
+
+    Testbed testbed() {
+        return testbed;
+    }
+
+    List<Machine> hosts() {
+        return hosts;
+    }
+
+    /** The procedures change this list. */
+    List<Machine> members() {
+        return members;
+    }
+
+    Path backups() {
+        return testbed.scratch().resolve("backups-" + Time.nowMicros());
+    }
+
+    @Override
+    public List<Machine> servers() {
+        return List.copyOf(members);
+    }
+
+    @Override
+    public List<Machine> clients() {
+        return applications.both();
+    }
+
+    @Override
+    public List<Machine> restartableClients() {
+        return List.of(applications.first());
+    }
+
+    @Override
+    public List<Machine> upgradeOrder() {
+        return hosts;
+    }
+
+    @Override
+    public Machine leader(Random random) {
+        List<Machine> servers = servers();
+        Machine fallback = servers.get(random.nextInt(servers.size()));
+        return leader(random.nextInt(layout.shards())).orElse(fallback);
+    }
+
+    public Optional<Machine> leader(int shard) {
+        return replicas(shard).entrySet().stream()
+                .filter(replica -> replica.getValue().path("role").asText().equals("leader"))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns the machines that store the shard, as its leader sees them, or none if no leader responds. */
+    public List<Machine> replicasOf(int shard) {
+        return hosts.stream().filter(replicas(shard)::containsKey).toList();
+    }
+
+    private Map<Machine, JsonNode> replicas(int shard) {
+        String query = layout.shards() == 1 ? "" : "?broker=broker-a" + (shard == 0 ? "" : "-shard-" + shard);
+        Map<Machine, JsonNode> replicas = new HashMap<>();
+        for (Machine member : members) {
+            for (JsonNode item : get(member, "cluster/nodes" + query)
+                    .map(r -> r.path("items"))
+                    .orElse(EMPTY)) {
+                hosts.stream()
+                        .filter(host -> item.path("address").asText().startsWith(host.address() + ":"))
+                        .forEach(host -> replicas.merge(host, item, (a, b) -> EMPTY));
+            }
+            if (!replicas.isEmpty()) {
+                break;
+            }
+        }
+        return replicas;
+    }
+
+    private Optional<JsonNode> get(Machine member, String path) {
+        try {
+            return Optional.of(rest.call(member.address(), "GET", path, ""));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean isInSync() {
+        return members.stream().allMatch(member -> get(member, "topics?limit=1").isPresent())
+                && (!layout.isCluster() || IntStream.range(0, layout.shards()).allMatch(this::isInSync));
+    }
+
+    private boolean isInSync(int shard) {
+        Map<Machine, JsonNode> replicas = replicas(shard);
+        return replicas.size() == (layout.replicas() == 0 ? members.size() : layout.replicas())
+                && members.containsAll(replicas.keySet())
+                && replicas.values().stream()
+                        .allMatch(replica -> replica.path("role").asText().matches("leader|follower")
+                                && replica.path("behind").asLong(Long.MAX_VALUE) < LAG_ENTRIES_MAX);
+    }
+
+    @Override
+    public void compareReplicas() {
+        for (int shard = 0; layout.isCluster() && shard < layout.shards(); shard++) {
+            int number = shard;
+            ReplicaComparison.record(testbed.recorder(), shard, () -> replicasOf(number));
+        }
+    }
+}

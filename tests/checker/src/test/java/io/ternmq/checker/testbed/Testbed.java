@@ -1,0 +1,102 @@
+package io.ternmq.checker.testbed;
+
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The machines of one run. It needs network, mount and PID namespaces of its own, and cleans up nothing: processes and
+ * disks end with the namespaces. Thread-safe.
+ */
+public final class Testbed {
+    private static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
+    static final List<String> JVM_OPTIONS = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-XX:-UsePerfData");
+
+    private final Path scratch;
+    private final Path output;
+    private final Recorder recorder;
+    private final Path library;
+    private final Network network = new Network();
+    private final List<Machine> machines = new CopyOnWriteArrayList<>();
+
+    /**
+     * @param scratch an empty directory, which becomes a file system in memory
+     * @param output for the logs
+     */
+    public Testbed(Path scratch, Path output, Recorder recorder) throws IOException {
+        this.scratch = scratch;
+        this.output = output;
+        this.recorder = recorder;
+        Shell.run("mount", "-t", "tmpfs", "-o", "mode=1777", "scratch", scratch);
+        library = FaultLibrary.compile(scratch);
+        repeat("supervisor", () -> machines.forEach(Machine::supervise));
+    }
+
+    static void repeat(String name, Runnable step) {
+        Runnable loop = () -> {
+            while (true) {
+                step.run();
+                Time.letPass(Duration.ofMillis(100));
+            }
+        };
+        var thread = new Thread(loop, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Repeats a step of an operator's procedure until it succeeds. Faults that overlap it end much sooner. */
+    static void insist(String description, BooleanSupplier step) {
+        if (!Time.await(PROCEDURE_TIMEOUT, Duration.ofMillis(300), step)) {
+            throw new IllegalStateException("the operator could not " + description + " within " + PROCEDURE_TIMEOUT);
+        }
+    }
+
+    /** @param host the last byte of its loopback address */
+    Machine add(String name, int host) {
+        var machine = new Machine(name, "127.0.0." + host, this);
+        machines.add(machine);
+        return machine;
+    }
+
+    public List<Machine> machines() {
+        return List.copyOf(machines);
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    Path scratch() {
+        return scratch;
+    }
+
+    Path output() {
+        return output;
+    }
+
+    Path library() {
+        return library;
+    }
+
+    Map<String, String> environment() {
+        return Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "TERN_HEAP", "256m",
+                "TERN_JAVA_OPTS", String.join(" ", JVM_OPTIONS),
+                "TERN_DRIVERS", scratch.resolve("drivers").toString());
+    }
+}
