@@ -279,7 +279,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public boolean remove(String name) {
         var tombstones = new Tombstones(shard);
-        return Names.isShardedTopic(name) && tombstones.areNeeded()
+        return (Names.isShardedTopic(name) && tombstones.areNeeded())
                 ? tombstones.delete(Deletion.Kind.TOPIC, name)
                 : shard.changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }

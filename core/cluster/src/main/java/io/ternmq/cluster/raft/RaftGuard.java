@@ -66,6 +66,7 @@ final class RaftGuard {
                 (proxy, method, arguments) -> dispatch(method, arguments));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns the future to the transport
     private @Nullable Object dispatch(Method method, Object @Nullable [] arguments) throws Throwable {
         Object request = arguments == null ? null : arguments[0];
         if (request instanceof AppendEntriesRequestProto append) {

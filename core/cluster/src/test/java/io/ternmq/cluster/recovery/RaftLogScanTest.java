@@ -72,8 +72,8 @@ class RaftLogScanTest {
         return LogEntryProto.newBuilder()
                 .setTerm(TERM)
                 .setIndex(index)
-                .setStateMachineLogEntry(
-                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(frame.array())))
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                        .setLogData(ByteString.copyFrom(frame.duplicate().clear())))
                 .build();
     }
 }

@@ -70,7 +70,7 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     /** Measures the text form, {@code name=value,…}, because gRPC's getters reject some names that clients can send. */
     private static long heapBytes(Metadata headers) {
         String text = headers.toString();
-        long bytes = CALL_BYTES + text.length();
+        long bytes = (long) CALL_BYTES + text.length();
         for (int at = text.indexOf('='); at >= 0; at = text.indexOf('=', at + 1)) {
             bytes += HEADER_BYTES;
         }

@@ -49,7 +49,11 @@ public final class TlsOrPlain {
     public TlsOrPlain(Supplier<SslContext> contexts, boolean isTlsRequired, Executor backgroundExecutor) {
         this.contexts = contexts;
         this.isTlsRequired = isTlsRequired;
-        this.preparation = new TlsInitializer(contexts::get, backgroundExecutor);
+        this.preparation = new TlsInitializer(
+                () -> {
+                    SslContext unused = contexts.get();
+                },
+                backgroundExecutor);
         if (isTlsRequired) {
             preparation.begin();
         }

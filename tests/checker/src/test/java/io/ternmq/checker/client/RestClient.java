@@ -88,7 +88,8 @@ public final class RestClient implements AdminClient {
 
     @Override
     public Outcome cancel(String topic, String handle) throws IOException {
-        administer("DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8).replace("+", "%20"), "");
+        administer(
+                "DELETE", "timed-messages/" + URLEncoder.encode(handle, UTF_8).replace("+", "%20"), "");
         return Outcome.OK;
     }
 

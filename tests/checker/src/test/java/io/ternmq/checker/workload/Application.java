@@ -191,7 +191,8 @@ public final class Application {
     }
 
     private void startAdministrator(String name, AdminClient client) {
-        var workload = new AdminWorkload(actor(name, client), client, java, () -> Phase.UPGRADED.hasBegun(settings.directory()));
+        var workload = new AdminWorkload(
+                actor(name, client), client, java, () -> Phase.UPGRADED.hasBegun(settings.directory()));
         repeat(name + "-pace", client, 1_000, unused -> workload.step());
     }
 
