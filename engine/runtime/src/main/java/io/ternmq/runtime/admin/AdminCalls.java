@@ -9,6 +9,7 @@ import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.engine.Outcomes;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
@@ -31,6 +32,15 @@ record AdminCalls(Supplier<ServerAdmin> admins) {
 
     <T> T change(Function<ServerAdmin, T> request) {
         return call(request, true, false).orElseThrow();
+    }
+
+    /** Like {@link #change}, for several requests: one that is rejected may follow others that took effect. */
+    <T> T changeInSteps(Function<ServerAdmin, T> requests) {
+        try {
+            return change(requests);
+        } catch (UnavailableException e) {
+            throw Outcomes.partlyDone(e);
+        }
     }
 
     /** Like {@link #read}, but empty if the topic, group or message does not exist. */

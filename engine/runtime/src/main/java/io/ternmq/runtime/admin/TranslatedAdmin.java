@@ -169,7 +169,7 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public GroupSettings configureGroup(String name, UnaryOperator<GroupSettings> change) {
-        return calls.change(admin -> TranslatedSettings.change(admin.groups(), name, change));
+        return calls.changeInSteps(admin -> TranslatedSettings.change(admin.groups(), name, change));
     }
 
     @Override
@@ -206,7 +206,7 @@ public final class TranslatedAdmin implements Admin {
         if (protocol != null) {
             Awaiting.get(protocol.reset(group, topic, time));
         } else {
-            var unused = calls.change(admin -> admin.offsets()
+            var unused = calls.changeInSteps(admin -> admin.offsets()
                     .forceReset(
                             TranslatedSettings.getOrCreate(admin.groups(), group)
                                     .name(),
