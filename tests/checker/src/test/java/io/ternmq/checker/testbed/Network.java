@@ -65,11 +65,17 @@ public final class Network {
         Shell.run("nft", script);
     }
 
-    /** Sends new connections for a virtual address to the machine. */
+    /** Moves a virtual address to the machine, which resets the connections that were begun with its predecessor. */
     synchronized void redirect(String virtualAddress, Machine machine) {
         Shell.run(
                 "nft",
-                "flush chain ip run output; add rule ip run output ip daddr " + virtualAddress + " dnat to "
-                        + machine.address());
+                String.join(
+                        "; ",
+                        "flush chain ip run output",
+                        "add rule ip run output ip daddr " + virtualAddress + " dnat to " + machine.address(),
+                        "add chain ip run moved { type filter hook input priority 1; }",
+                        "flush chain ip run moved",
+                        "add rule ip run moved ct direction original ct original ip daddr " + virtualAddress
+                                + " ip daddr != " + machine.address() + " reject with tcp reset"));
     }
 }
