@@ -1,5 +1,6 @@
 package io.ternmq.checker;
 
+import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.testbed.Applications;
 import io.ternmq.checker.testbed.DatabaseTarget;
@@ -35,6 +36,11 @@ enum Deployment {
 
     Deployment(Setup setup) {
         this.setup = setup;
+    }
+
+    /** On a full disk, MySQL and MariaDB wait for a minute, and can truncate the binary log that a standby needs. */
+    boolean survives(Fault fault) {
+        return fault.appliesTo(setup) && !(fault == Fault.FULL_DISK && (this == MYSQL || this == MARIADB));
     }
 
     Optional<DatabaseKind> database() {

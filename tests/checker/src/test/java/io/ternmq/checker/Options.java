@@ -36,7 +36,7 @@ final class Options {
         List<Deployment> chosen = constants("--target", Deployment.values());
         List<Fault> faults = constants("--faults", Fault.values());
         List<Deployment> targets = (chosen.isEmpty() ? Stream.of(Deployment.values()) : chosen.stream())
-                .filter(target -> faults.isEmpty() || faults.stream().anyMatch(fault -> fault.appliesTo(target.setup)))
+                .filter(target -> faults.isEmpty() || faults.stream().anyMatch(target::survives))
                 .toList();
         if (targets.isEmpty()) {
             throw new IllegalArgumentException(

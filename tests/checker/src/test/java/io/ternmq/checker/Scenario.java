@@ -18,7 +18,7 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
                 ? Stream.of(Fault.values()).filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
                 : faults.stream();
         return Schedule.draw(
-                seed, candidates.filter(fault -> fault.appliesTo(target.setup)).toList(), rounds);
+                seed, candidates.filter(target::survives).toList(), rounds);
     }
 
     boolean upgrades() {

@@ -50,14 +50,14 @@ public final class DatabaseServer implements AutoCloseable {
 
     private final boolean isDurable;
 
-    private DatabaseServer(DatabaseKind kind, boolean isDurable, @Nullable Path disk, @Nullable DatabaseServer copied)
+    private DatabaseServer(DatabaseKind kind, boolean isDurable)
             throws IOException {
         Path poolerPrograms = kind == DatabaseKind.PGBOUNCER ? kind.programs() : null;
         this.kind = kind.isPostgres() ? DatabaseKind.POSTGRESQL : kind;
         this.isDurable = isDurable;
         this.programs = this.kind.programs();
         String name = "tern-" + kind.name().toLowerCase(Locale.ROOT);
-        this.folder = disk == null ? Files.createTempDirectory(name) : Files.createTempDirectory(disk, name);
+        this.folder = Files.createTempDirectory(name);
         this.port = FreePorts.take();
         this.clientPort = poolerPrograms == null ? port : FreePorts.take();
         if (isRoot()) {
@@ -66,7 +66,7 @@ public final class DatabaseServer implements AutoCloseable {
                     folder,
                     folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
         }
-        run(copied == null ? installation() : copy(copied));
+        run(installation());
         start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         if (poolerPrograms != null) {
@@ -111,7 +111,7 @@ public final class DatabaseServer implements AutoCloseable {
      * @return it runs
      */
     public static DatabaseServer own(DatabaseKind kind) {
-        return made(kind, false, null, null);
+        return made(kind, false);
     }
 
     /**
@@ -121,71 +121,13 @@ public final class DatabaseServer implements AutoCloseable {
      * @return it runs
      */
     public static DatabaseServer durable(DatabaseKind kind) {
-        return made(kind, true, null, null);
-    }
-
-    /**
-     * A server for one test, on a disk that may be full.
-     *
-     * @param kind which
-     * @param disk where its data is; null for where temporary files are
-     * @return it runs
-     */
-    public static DatabaseServer on(DatabaseKind kind, @Nullable Path disk) {
-        return made(kind, false, disk, null);
-    }
-
-    /**
-     * A copy of this PostgreSQL that follows it.
-     *
-     * @return it runs, and can be read
-     */
-    public DatabaseServer standby() {
-        return made(kind, false, null, this);
-    }
-
-    /** Makes a standby a server of its own. */
-    public void promote() {
-        execute("SELECT pg_promote()");
-    }
-
-    /**
-     * Forgets the data of this server, which was killed, and follows another one.
-     *
-     * @param primary which
-     * @return this
-     */
-    public synchronized DatabaseServer follow(DatabaseServer primary) {
-        delete(folder.resolve("data"));
-        try {
-            run(copy(primary));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        start();
-        return this;
-    }
-
-    private List<String> copy(DatabaseServer primary) {
-        return List.of(
-                program("pg_basebackup"),
-                "-D",
-                folder.resolve("data").toString(),
-                "-h",
-                "127.0.0.1",
-                "-p",
-                Integer.toString(primary.port),
-                "-U",
-                "postgres",
-                "-c",
-                "fast",
-                "-R");
+        return made(kind, true);
     }
 
     private static DatabaseServer made(
-            DatabaseKind kind, boolean isDurable, @Nullable Path disk, @Nullable DatabaseServer copied) {
+            DatabaseKind kind, boolean isDurable) {
         try {
-            return new DatabaseServer(kind, isDurable, disk, copied);
+            return new DatabaseServer(kind, isDurable);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -371,66 +313,6 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     /**
-     * The address of a database of its own for the user {@code shop}, who may do nothing outside of it; made by the first call.
-     *
-     * @param standby may take this server's place; null for none
-     * @return a JDBC URL
-     */
-    public String shopUrl(@Nullable DatabaseServer standby) {
-        if (kind == DatabaseKind.POSTGRESQL) {
-            execute("CREATE ROLE shop LOGIN", "CREATE DATABASE shop OWNER shop");
-            if (clientPort != port) {
-                return url().replace("/postgres?user=postgres", "/shop?user=shop");
-            }
-            String addresses = "127.0.0.1:" + port + (standby == null ? "" : ",127.0.0.1:" + standby.port);
-            return "jdbc:postgresql://" + addresses + "/shop?user=shop&targetServerType=primary&hostRecheckSeconds=0";
-        }
-        execute("CREATE DATABASE shop", "CREATE USER shop@'%'", "GRANT ALL ON shop.* TO shop@'%'");
-        return url().replace("/mysql?user=root", "/shop?user=shop");
-    }
-
-    /**
-     * Does something in the database of {@link #shopUrl}, as its user.
-     *
-     * @param statements one by one
-     */
-    public void executeAsShop(String... statements) {
-        executeAt(
-                url().replace("/postgres?user=postgres", "/shop?user=shop")
-                        .replace("/mysql?user=root", "/shop?user=shop"),
-                statements);
-    }
-
-    /**
-     * Ends all connections of the user {@code shop}, on MariaDB and MySQL.
-     *
-     * @param connection of somebody who may do so
-     */
-    public static void endConnectionsOfShop(Connection connection) {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows =
-                        statement.executeQuery("SELECT id FROM information_schema.processlist WHERE user = 'shop'")) {
-            List<Long> ids = new ArrayList<>();
-            while (rows.next()) {
-                ids.add(rows.getLong(1));
-            }
-            for (long id : ids) {
-                end(statement, id);
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static void end(Statement statement, long id) {
-        try {
-            statement.execute("KILL " + id);
-        } catch (SQLException gone) {
-            // it has ended by itself
-        }
-    }
-
-    /**
      * What it has used of the processors.
      *
      * @return of all its processes that run
@@ -439,20 +321,6 @@ public final class DatabaseServer implements AutoCloseable {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .map(each -> each.info().totalCpuDuration().orElse(Duration.ZERO))
                 .reduce(Duration.ZERO, Duration::plus);
-    }
-
-    /**
-     * Whether it works.
-     *
-     * @return false when it takes no connection
-     */
-    public boolean answers() {
-        try {
-            connect().close();
-            return true;
-        } catch (SQLException e) {
-            return false;
-        }
     }
 
     /**
