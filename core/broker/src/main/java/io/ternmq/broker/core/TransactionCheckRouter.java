@@ -65,7 +65,6 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     }
 
     private void submit(HalfMessage half, boolean isRepeat) {
-        missed.add(half); // before looking for producers, so that none can join unnoticed in between
         if (!readers.submit(scratch -> ask(half, isRepeat, scratch))) {
             logSkipped(half, "too many reads are queued");
         }
@@ -75,6 +74,10 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
         List<Target> producers = reachable(half);
         if (producers.isEmpty()) {
             logSkipped(half, "none of its producers is connected");
+            missed.add(half);
+            if (!reachable(half).isEmpty()) { // one has joined just now
+                onProducerJoined(half.producerGroup());
+            }
             return;
         }
         HalfMessageCopier.CheckRequest check = new HalfMessageCopier(log, scratch).checkRequest(half);
@@ -94,6 +97,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
                 isRepeat);
         if (producer == null) {
             logSkipped(half, "the original producer is offline; others are checked only if it stays offline");
+            missed.add(half);
         } else if (waitingBytes.get() > WAITING_BYTES_MAX
                 || !producer.connection().isWritable()) {
             logSkipped(half, "its producers are reading too slowly");
