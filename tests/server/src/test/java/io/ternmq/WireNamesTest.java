@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** Pins the names that nodes and admin clients exchange, so that a rename cannot break a rolling upgrade. */
@@ -37,7 +37,7 @@ class WireNamesTest {
 
     @ArchTest
     static void everyReleasedNameIsUnchanged(JavaClasses classes) throws IOException {
-        SortedSet<String> missing = new TreeSet<>(Files.readAllLines(RELEASED));
+        NavigableSet<String> missing = new TreeSet<>(Files.readAllLines(RELEASED));
         missing.removeAll(WireSchema.of(classes));
 
         assertThat(missing)
@@ -51,7 +51,7 @@ class WireNamesTest {
 
     @ArchTest
     static void everyNewNameIsDeclared(JavaClasses classes) throws IOException {
-        SortedSet<String> added = WireSchema.of(classes);
+        NavigableSet<String> added = WireSchema.of(classes);
         Files.readAllLines(RELEASED).forEach(added::remove);
         Files.write(PROPOSED, added);
 

@@ -84,7 +84,7 @@ final class MqttWebSocketTest {
                     "http.port=" + (port - 3),
                     "mqtt.port=" + (port + 5),
                     "grpc.enabled=false",
-                    "cluster.election-timeout=5s",
+                    "cluster.election-timeout=12s", // the nodes share a JVM, whose full GC can take seconds
                     "cluster.balance-delay=1h",
                     "cluster.nodes=" + members));
         } catch (IOException e) {

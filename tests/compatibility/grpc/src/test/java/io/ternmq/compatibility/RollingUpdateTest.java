@@ -38,6 +38,7 @@ class RollingUpdateTest {
         nodes = ServerProcess.startCluster(NODES, Map.of());
         var users = new ClusterClients(nodes, REQUEST_TIMEOUT);
         clients = Optional.of(users);
+        nodes.get(0).awaitNobodyBehind(ClusterClients.LONGEST); // a node that started late is still joining
         users.start();
         for (int round = 0; round < ROUNDS; round++) {
             for (ServerProcess node : nodes) {
