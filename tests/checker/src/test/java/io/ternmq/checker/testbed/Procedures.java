@@ -51,6 +51,12 @@ public final class Procedures {
         machine.wipe();
         target.join(machine);
         startThroughCrashPoints(machine, 30, target.layout().shards(), random);
+        awaitMembers();
+    }
+
+    /** Copying logs is part of the procedure, and does not count as the recovery from it. */
+    private void awaitMembers() {
+        Testbed.insist("bring all members in sync", target::isInSync);
     }
 
     /** Adds the spare machine, or removes a node if there is no spare. */
@@ -67,6 +73,7 @@ public final class Procedures {
         members.remove(leaving);
         Testbed.insist(
                 "remove " + leaving, () -> target.ternCluster(random, "remove", ServerTarget.brokerAddress(leaving)));
+        awaitMembers();
     }
 
     /** Rebuilds the cluster from the longest logs. Every node survives, so nothing may be lost. */
@@ -167,5 +174,6 @@ public final class Procedures {
                 member.release();
             }
         }
+        awaitMembers();
     }
 }
