@@ -17,8 +17,7 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
         Stream<Fault> candidates = faults.isEmpty()
                 ? Stream.of(Fault.values()).filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
                 : faults.stream();
-        return Schedule.draw(
-                seed, candidates.filter(target::survives).toList(), rounds);
+        return Schedule.draw(seed, candidates.filter(target::survives).toList(), rounds);
     }
 
     boolean upgrades() {

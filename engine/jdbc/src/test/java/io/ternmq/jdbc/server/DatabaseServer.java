@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -50,8 +49,7 @@ public final class DatabaseServer implements AutoCloseable {
 
     private final boolean isDurable;
 
-    private DatabaseServer(DatabaseKind kind, boolean isDurable)
-            throws IOException {
+    private DatabaseServer(DatabaseKind kind, boolean isDurable) throws IOException {
         Path poolerPrograms = kind == DatabaseKind.PGBOUNCER ? kind.programs() : null;
         this.kind = kind.isPostgres() ? DatabaseKind.POSTGRESQL : kind;
         this.isDurable = isDurable;
@@ -124,8 +122,7 @@ public final class DatabaseServer implements AutoCloseable {
         return made(kind, true);
     }
 
-    private static DatabaseServer made(
-            DatabaseKind kind, boolean isDurable) {
+    private static DatabaseServer made(DatabaseKind kind, boolean isDurable) {
         try {
             return new DatabaseServer(kind, isDurable);
         } catch (IOException e) {

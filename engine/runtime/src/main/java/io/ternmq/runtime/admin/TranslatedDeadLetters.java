@@ -127,7 +127,8 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
         }
         RetryTally tally = new RetryTally();
         lastOffsets.forEach((broker, last) -> {
-            var unused = calls.changeInSteps(admin -> retryUpTo(admin.shard(broker).deadLetters(), last, tally));
+            var unused =
+                    calls.changeInSteps(admin -> retryUpTo(admin.shard(broker).deadLetters(), last, tally));
         });
         if (tally.failed > 0) {
             throw new InvalidRequestException("dead letters of '" + group + "': " + tally.retried + " were retried and "
