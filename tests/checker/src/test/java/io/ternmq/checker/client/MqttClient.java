@@ -31,6 +31,8 @@ public final class MqttClient implements Client {
 
     private final List<String> hosts;
     private final AtomicInteger attempts = new AtomicInteger();
+
+    @SuppressWarnings("ThreadLocalUsage") // a process has one instance
     private final ThreadLocal<MqttAsyncClient> publishers = new ThreadLocal<>();
 
     /** The server refused the message, or never got it. */

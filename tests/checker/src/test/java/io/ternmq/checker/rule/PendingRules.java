@@ -2,6 +2,7 @@ package io.ternmq.checker.rule;
 
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +33,8 @@ final class PendingRules {
     private static boolean mayHaveCopies(History history, Operation cancel) {
         return history.sendsOf(cancel.id()).stream()
                 .anyMatch(send -> !send.isOk()
-                        || history.isDisturbed(send.startMicros(), send.endMicros())
-                                && send.endMicros() - send.startMicros() > DeliveryRules.CLOCK_ERROR_MICROS * 5);
+                        || (history.isDisturbed(send.startMicros(), send.endMicros())
+                                && send.endMicros() - send.startMicros() > Time.SECOND_MICROS / 2));
     }
 
     private static Stream<Operation> appearances(History history, Operation of) {

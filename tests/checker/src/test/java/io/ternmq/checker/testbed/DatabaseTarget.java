@@ -81,6 +81,7 @@ public final class DatabaseTarget implements Target {
 
     /** Lets the standby catch up while the primary is fenced, and promotes it. No commit is lost. */
     public void switchOver() {
+        awaitReplication(); // a new standby takes long, which must not count as a fault
         Network.Cut fence = testbed.network().separate(clients(), List.of(primary));
         awaitReplication();
         primary.kill();
@@ -91,6 +92,7 @@ public final class DatabaseTarget implements Target {
 
     /** Lets the primary go on without its standby for a while, and then loses it with the commits of that time. */
     public void failOver(Duration unreplicated) {
+        awaitReplication();
         Recorder.Call loss = testbed.recorder().invoke(Operation.of(primary.name(), Type.LOST_COMMITS));
         awaitReplication();
         Network.Cut cut = testbed.network().separate(List.of(primary), List.of(standby));
@@ -140,11 +142,6 @@ public final class DatabaseTarget implements Target {
         } catch (SQLException e) {
             Time.letPass(Duration.ofMillis(20)); // the victim of a deadlock, or of another fault
         }
-    }
-
-    @Override
-    public boolean isInSync() {
-        return Sql.holds(standby, () -> dialect.hasApplied(standby, dialect.position(primary)));
     }
 
     /** Faults hit only the primary, since the queue does not use the standby. */

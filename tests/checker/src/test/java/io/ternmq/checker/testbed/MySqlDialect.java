@@ -66,7 +66,7 @@ final class MySqlDialect implements Dialect {
                 "CREATE DATABASE IF NOT EXISTS shop;",
                 "GRANT ALL ON *.* TO admin;",
                 "GRANT ALL ON shop.* TO shop;");
-        primary.execute(
+        String unused = primary.execute(
                         isMariaDb
                                 ? command("mariadb-install-db", template, "--skip-test-db")
                                 : command(server(), template, "--initialize-insecure", "--skip-log-bin"))
@@ -118,8 +118,18 @@ final class MySqlDialect implements Dialect {
         Sql.insist(
                 standby,
                 "start",
-                () -> sql(standby, "STOP REPLICA", source.replace("%s", primary.address()), "START REPLICA"));
+                () -> sql(
+                        standby,
+                        durability(0),
+                        "STOP REPLICA",
+                        source.replace("%s", primary.address()),
+                        "START REPLICA"));
         standby.sync();
+    }
+
+    /** No fault hits a standby, and it catches up faster without fsync. */
+    private static String durability(int level) {
+        return "SET GLOBAL sync_binlog = " + level + ", GLOBAL innodb_flush_log_at_trx_commit = " + level;
     }
 
     @Override
@@ -136,7 +146,7 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public void promote(Machine standby) throws SQLException {
-        sql(standby, "STOP REPLICA", "RESET REPLICA ALL");
+        sql(standby, "STOP REPLICA", "RESET REPLICA ALL", durability(1), "FLUSH ENGINE LOGS");
         standby.sync();
         network.redirect(VIRTUAL_ADDRESS, standby);
     }

@@ -30,7 +30,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public void create(Machine primary) {
-        primary.execute(command(
+        String unused = primary.execute(command(
                         "initdb",
                         "-D",
                         primary.data(),

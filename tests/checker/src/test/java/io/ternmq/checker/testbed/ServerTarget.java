@@ -74,7 +74,9 @@ public final class ServerTarget implements Target {
                         ? List.of(
                                 "cluster.shards=" + layout.shards(),
                                 "cluster.replicas=" + layout.replicas(),
-                                "cluster.balance-delay=5s")
+                                // With several shards, a small machine is too busy for the default.
+                                "cluster.election-timeout=" + (layout.shards() == 1 ? "1s" : "2s"),
+                                "cluster.balance-delay=20s")
                         : List.of("server.shards=" + layout.shards()));
         certificates = layout.isCluster() && random.nextInt(3) == 0
                 ? Optional.of(new NodeCertificates(testbed.scratch(), hosts))

@@ -28,6 +28,8 @@ final class DatabaseWorkload {
 
     private final String url;
     private final TernMQ mq;
+
+    @SuppressWarnings("ThreadLocalUsage") // a process has one instance
     private final ThreadLocal<Connection> connections = new ThreadLocal<>();
 
     DatabaseWorkload(String url, TernMQ mq) {
