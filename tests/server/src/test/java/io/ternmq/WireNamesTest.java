@@ -51,7 +51,7 @@ class WireNamesTest {
 
     @ArchTest
     static void everyNewNameIsDeclared(JavaClasses classes) throws IOException {
-        NavigableSet<String> added = WireSchema.of(classes);
+        NavigableSet<String> added = new TreeSet<>(WireSchema.of(classes));
         Files.readAllLines(RELEASED).forEach(added::remove);
         Files.write(PROPOSED, added);
 
