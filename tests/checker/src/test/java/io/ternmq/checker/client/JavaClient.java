@@ -21,6 +21,7 @@ import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,10 @@ public final class JavaClient implements AdminClient {
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
             for (Lease lease : receiver.receive(8, LEASE, Duration.ofSeconds(1))) {
-                Subscriber.Delivery delivery = delivery(lease.message(), requestedMicros);
+                // With several shards, an earlier call may have taken the lease.
+                Duration age = LEASE.minus(Duration.between(Instant.now(), lease.deadline()));
+                long leasedMicros = Math.min(requestedMicros, Time.nowMicros() - Time.micros(age));
+                Subscriber.Delivery delivery = delivery(lease.message(), leasedMicros);
                 if (subscriber.handle(delivery) == Outcome.OK) {
                     subscriber.acknowledge(delivery, lease::ack);
                 }

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 
 /** What a topic holds after a send. */
 final class StorageRules {
-    /** A cluster remembers a send for 30 s. */
-    private static final long RETRY_MEMORY_MS = 25_000;
-
     private StorageRules() {}
 
     static Stream<Violation> durability(History history) {
@@ -152,10 +149,6 @@ final class StorageRules {
         Operation first = copies.get(0);
         if (history.hasTrait(first.topic(), Trait.DEDUPLICATED)) {
             return false;
-        }
-        boolean isCluster = !history.all(Type.REPLICA).isEmpty();
-        if (isCluster && !history.hasClockJumpBefore(Operation.NEVER)) {
-            return Math.abs(copies.get(1).value() - first.value()) > RETRY_MEMORY_MS;
         }
         return history.sendsOf(first.id()).stream()
                 .anyMatch(send -> send.endMicros() - send.startMicros() > SECOND_MICROS / 2
