@@ -42,7 +42,7 @@ final class AlertText {
 
     /**
      * Parses a duration such as 5m or PT1H30M. A number without a unit is in milliseconds, so it must be whole seconds:
-     * whoever writes 300 does not mean 0.3 s.
+     * 300 is more likely a mistake than 0.3 s.
      */
     static Duration duration(String option, String text) {
         long ms = Amounts.parse(option, text, TIME);

@@ -33,7 +33,7 @@ final class S3Http {
                 .build();
     }
 
-    /** Builds the request anew for each try, because a signature expires. */
+    /** Builds a new request for each attempt, because a signature expires. */
     interface Attempt {
         HttpRequest build() throws IOException;
     }
