@@ -40,7 +40,7 @@ final class DeadLetterChange {
     /** @param terminal whether an interactive editor can be used */
     void check(boolean terminal) {
         if ((offset == null) == (id == null)) {
-            throw new UsageException("which dead letter? (expected: --offset or --id)");
+            throw new UsageException("choose the dead letter with either --offset or --id");
         }
         if (changesNothingElse() && !newBody.isGiven() && !terminal) {
             throw new UsageException("nothing to change (expected: --body, --file, --tag, --key, --property or --to,"

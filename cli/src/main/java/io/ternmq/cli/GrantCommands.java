@@ -160,7 +160,7 @@ final class GrantCommands extends HelpOption {
         requests.addAll(resources(Grant.Kind.TOPIC, topics));
         requests.addAll(resources(Grant.Kind.GROUP, groups));
         if (requests.isEmpty()) {
-            throw new UsageException("rights on what? (expected: --topic, --group or --mqtt)");
+            throw new UsageException("choose the rights to revoke with --topic, --group or --mqtt");
         }
         return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
     }

@@ -16,7 +16,7 @@ final class PurgeConfirmation {
     /** @throws UsageException if there is neither the option nor a terminal for the prompt */
     void requirePossible(CommandContext context, String subject) {
         if (!yes && !context.console().terminal()) {
-            throw new UsageException("purging " + subject + " (expected: --yes)");
+            throw new UsageException("purging " + subject + " needs a confirmation; add --yes");
         }
     }
 

@@ -28,7 +28,7 @@ final class RescheduleOptions {
     /** Returns the delivery time in epoch milliseconds. */
     long dueMs(long nowMs) {
         if ((at == null ? 0 : 1) + (delay == null ? 0 : 1) + (now ? 1 : 0) != 1) {
-            throw new UsageException("when? (expected: one of --at, --delay and --now)");
+            throw new UsageException("choose the time with one of --at, --delay and --now");
         }
         if (at != null) {
             return TimeArgument.future("--at", at, nowMs);

@@ -121,7 +121,7 @@ final class ScheduleCommands extends HelpOption {
             return Schedule.every(name, Amounts.duration("--every", every, INTERVAL_MIN, INTERVAL_MAX), message);
         }
         if (every != null || cron == null) {
-            throw new UsageException("when? (expected: either --cron or --every)");
+            throw new UsageException("choose the times with either --cron or --every");
         }
         if (form == null) {
             throw new UsageException("--form: missing (expected: unix, quartz or spring, as --cron is given)");

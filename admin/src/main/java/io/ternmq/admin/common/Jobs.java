@@ -87,7 +87,7 @@ public final class Jobs implements JobAdmin {
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",
-                    "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
+                    "jobs: " + running + " running, which is the limit; wait for one to finish");
         }
         Run run = new Run(
                 id == null ? newId.getAsLong() : id,

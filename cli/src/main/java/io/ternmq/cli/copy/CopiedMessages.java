@@ -99,7 +99,7 @@ final class CopiedMessages {
 
     static InvalidRequestException codecMissing(String id, String topic) {
         return new InvalidRequestException("message " + id + " of '" + NameEscaping.unescape(topic)
-                + "': its body cannot be decompressed (expected: a server as the source, and the jar of "
-                + "at.yawk.lz4:lz4-java or com.github.luben:zstd-jni in the directory for drivers)");
+                + "': its body cannot be decompressed; copy from a server, and put the jar of "
+                + "at.yawk.lz4:lz4-java or com.github.luben:zstd-jni in the directory for drivers");
     }
 }

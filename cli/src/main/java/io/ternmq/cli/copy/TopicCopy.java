@@ -81,8 +81,9 @@ final class TopicCopy {
     /** Updates the list of source partitions. Only a dead-letter topic may gain partitions. */
     void update(List<Partition> sources) {
         if (layout.kind() != PartitionLayout.Kind.SINGLE && !sources.equals(layout.sources())) {
-            throw new InvalidRequestException("topic '" + name() + "' in the source: now " + sources.size()
-                    + " partitions (expected: the " + layout.sources().size() + " that it had at the start)");
+            throw new InvalidRequestException(
+                    "topic '" + name() + "' in the source: now " + sources.size() + " partitions, but "
+                            + layout.sources().size() + " when the copy started; copy it again to a new target");
         }
         for (Partition source : sources) {
             cursors.computeIfAbsent(

@@ -97,7 +97,7 @@ final class LogPins implements AutoCloseable {
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",
-                    "backups: " + pins.size() + " running (expected: fewer than " + COUNT_MAX + ")");
+                    "backups: " + pins.size() + " running, which is the limit; wait for one to finish");
         }
         long id = ThreadLocalRandom.current().nextLong();
         pins.put(id, new Held(log, shard.broker().timeMs()));

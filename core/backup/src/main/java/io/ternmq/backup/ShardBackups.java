@@ -357,8 +357,8 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
 
     private void requireMetadataShard() {
         if (shard.number() != 0) {
-            throw AdminException.invalid("backups: not known to this shard (expected: a request to "
-                    + shard.node().router().metadata().brokerName() + ")");
+            throw AdminException.invalid("backups: not known to this shard; send the request to "
+                    + shard.node().router().metadata().brokerName());
         }
     }
 

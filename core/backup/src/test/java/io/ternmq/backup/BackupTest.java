@@ -306,7 +306,7 @@ class BackupTest {
             List<Long> ids = Stream.generate(() -> pins.pin().pin())
                     .limit(LogPins.COUNT_MAX)
                     .toList();
-            assertThatThrownBy(pins::pin).hasMessage("backups: 8 running (expected: fewer than 8)");
+            assertThatThrownBy(pins::pin).hasMessage("backups: 8 running, which is the limit; wait for one to finish");
 
             clock.addAndGet(LogPins.IDLE_MS_MAX);
             pins.read(ids.get(0), LogPin::logId);

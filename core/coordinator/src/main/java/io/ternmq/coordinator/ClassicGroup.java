@@ -406,7 +406,7 @@ final class ClassicGroup implements GroupMachine {
         if (memberGeneration != generation) {
             throw new GroupException(
                     GroupError.ILLEGAL_GENERATION,
-                    "generation: " + memberGeneration + " (expected: " + generation + ")");
+                    "the group is in generation " + generation + ", not " + memberGeneration + "; join it again");
         }
         session.seenMs = nowMs;
         return session;

@@ -12,7 +12,8 @@ final class GroupException extends RuntimeException {
     }
 
     static GroupException unknownMember(String memberId) {
-        return new GroupException(GroupError.UNKNOWN_MEMBER_ID, "member: '" + memberId + "' (expected: a current one)");
+        return new GroupException(
+                GroupError.UNKNOWN_MEMBER_ID, "'" + memberId + "' is not a member of the group; join it again");
     }
 
     static GroupException fencedInstance(String instanceId) {

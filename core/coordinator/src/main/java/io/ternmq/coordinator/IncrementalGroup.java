@@ -331,7 +331,7 @@ final class IncrementalGroup implements GroupMachine {
         if (commit.epoch() <= JOIN || !isCurrent) {
             throw new GroupException(
                     GroupError.STALE_MEMBER_EPOCH,
-                    "member epoch: " + commit.epoch() + " (expected: " + own.epoch() + ")");
+                    "member epoch " + commit.epoch() + " is stale; commit again with epoch " + own.epoch());
         }
     }
 
@@ -367,7 +367,8 @@ final class IncrementalGroup implements GroupMachine {
                 && !(request.epoch() == own.previousEpoch() && reportsOnly(request.owned(), own))) {
             throw new GroupException(
                     GroupError.FENCED_MEMBER_EPOCH,
-                    "member epoch: " + request.epoch() + " (expected: " + own.epoch() + ")");
+                    "member epoch " + request.epoch() + " is fenced by epoch " + own.epoch()
+                            + "; join the group again");
         }
         return session;
     }

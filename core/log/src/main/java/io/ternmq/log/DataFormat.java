@@ -41,8 +41,7 @@ public final class DataFormat {
     /** Like {@link #check}, but accepts an unfinished rescue. */
     public static void checkForRescue(Path directory) throws IOException {
         if (Files.exists(directory.resolve(RESTORING))) {
-            throw new LogOpenException(directory + ": its restore has not finished (expected: 'tern restore' run to its"
-                    + " end; repeat the command)");
+            throw new LogOpenException(directory + ": its restore has not finished; repeat the 'tern restore' command");
         }
         Path file = directory.resolve(FILE);
         if (!Files.isRegularFile(file)) {

@@ -116,7 +116,8 @@ public final class LogPin implements AutoCloseable {
             }
         }
         if (bases.isEmpty()) {
-            throw new IOException("log: no valid checkpoint (expected: one, since the log does not begin at 0)");
+            throw new IOException(
+                    "log: no valid checkpoint, though the log does not begin at 0; try again after the next checkpoint");
         }
     }
 

@@ -75,9 +75,9 @@ final class Recovery {
 
     private Outcome create(FoundSegments found, long newLogId) throws IOException {
         if (durable.isKnown() && durable.position() > 0) {
-            throw new LogOpenException("log: no segment and no checkpoint (expected: a log of "
-                    + durable.position() + " bytes, according to the file " + FlushedPositionFile.NAME
-                    + "); restore the files, or delete that file too to start with an empty log");
+            throw new LogOpenException("log: no segment and no checkpoint, though the log had " + durable.position()
+                    + " bytes, according to the file " + FlushedPositionFile.NAME
+                    + "; restore the files, or delete that file too to start with an empty log");
         }
         durable.record(newLogId, 0);
         durable.fsync();
@@ -97,8 +97,8 @@ final class Recovery {
         if (found.isEmpty()) {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
             throw new LogOpenException("log: no file in the directory '" + CommitLog.SEGMENTS
-                    + "', though there are checkpoints (expected: a log" + expected
-                    + "); restore that directory's files, or delete the files next to it too to start with an "
+                    + "', though there are checkpoints of a log" + expected
+                    + "; restore that directory's files, or delete the files next to it too to start with an "
                     + "empty log");
         }
     }
@@ -111,7 +111,7 @@ final class Recovery {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {
             throw new LogOpenException(
                     "log: the segments contain no valid entry, and the files next to them are empty or "
-                            + "corrupt (expected: a log); restore the directory from a backup, or delete all its files "
+                            + "corrupt; restore the directory from a backup, or delete all its files "
                             + "to start with an empty log");
         }
     }
@@ -121,7 +121,7 @@ final class Recovery {
         if (checkpoint == null && found.begin() > 0) {
             throw new LogOpenException(
                     "log: it begins at " + found.begin() + " and has no valid checkpoint (" + invalidCheckpoints
-                            + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the "
+                            + " corrupt); restore the "
                             + "checkpoint files of this directory");
         }
     }

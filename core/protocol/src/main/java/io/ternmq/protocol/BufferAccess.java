@@ -40,8 +40,8 @@ public final class BufferAccess {
                     .invoke(jdk, PACKAGE, buffers);
         } catch (Throwable e) {
             throw new IllegalStateException(
-                    "the JVM's options: no access to " + PACKAGE + " (expected: --add-opens java.base/" + PACKAGE + "="
-                            + (buffers.isNamed() ? buffers.getName() : "ALL-UNNAMED") + ")",
+                    "the JVM's options: no access to " + PACKAGE + "; add --add-opens java.base/" + PACKAGE + "="
+                            + (buffers.isNamed() ? buffers.getName() : "ALL-UNNAMED"),
                     e);
         }
     }

@@ -203,8 +203,9 @@ sealed interface DatabaseAddress {
         }
 
         private static UnavailableException tooSmall(String reason) {
-            return new UnavailableException("pool size: the DataSource has no second connection (expected: a pool of at"
-                    + " least 2, because the queue holds one): " + reason);
+            return new UnavailableException(
+                    "pool size: the DataSource has no second connection; use a pool of at least 2, because the queue holds one: "
+                            + reason);
         }
     }
 }

@@ -74,7 +74,7 @@ final class LogTable {
                 isWarned = true;
                 LOG.warn(
                         "Deleting old messages row by row, which is slow, because the database user may "
-                                + "not truncate the table {} (expected: the {} privilege): {}",
+                                + "not truncate the table {}; grant it the {} privilege: {}",
                         dialect.sql(table),
                         dialect.isMySql() ? "DROP" : "TRUNCATE",
                         e.getMessage());

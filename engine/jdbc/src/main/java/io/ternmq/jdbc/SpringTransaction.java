@@ -44,8 +44,8 @@ final class SpringTransaction {
             throw noTransaction();
         }
         if (hasCompleted()) {
-            throw new InvalidRequestException("joining a DataSource: its transaction has completed (expected: a call"
-                    + " before the commit, a REQUIRES_NEW transaction, or a send that does not join)");
+            throw new InvalidRequestException("joining a DataSource: its transaction has completed; send before the"
+                    + " commit, in a REQUIRES_NEW transaction, or without joining");
         }
         List<DataSource> candidates = committedSources(source);
         if (candidates.isEmpty()) {
@@ -93,8 +93,8 @@ final class SpringTransaction {
     }
 
     private static InvalidRequestException noTransaction() {
-        return new InvalidRequestException("joining a DataSource: no transaction of Spring runs on it (expected: a"
-                + " call within @Transactional or a TransactionTemplate, whose manager exposes a JDBC connection)");
+        return new InvalidRequestException("joining a DataSource: no transaction of Spring runs on it; call"
+                + " within @Transactional or a TransactionTemplate, whose manager exposes a JDBC connection");
     }
 
     private static boolean hasCompleted() {

@@ -72,8 +72,8 @@ final class S3Store implements BackupStore {
         Listed written = locks.stream()
                 .filter(listed -> listed.name().equals(own))
                 .findFirst()
-                .orElseThrow(() -> new IOException(
-                        location() + ": a new object is not listed (expected: a strongly consistent server)"));
+                .orElseThrow(() ->
+                        new IOException(location() + ": a new object is not listed; use a strongly consistent server"));
         if (written.isInArchiveClass()) {
             throw new IOException(location() + " archives new objects (storage class " + written.storageClass()
                     + "), so backups could not be read; use a bucket with another storage class");

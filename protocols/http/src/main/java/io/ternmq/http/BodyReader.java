@@ -140,7 +140,8 @@ final class BodyReader {
             if (length > lengthBefore && waiting.availablePermits() == WAITING_MAX) {
                 checkLater(totalMs);
             } else {
-                String detail = "body: " + length + " bytes after " + totalMs + " ms (expected: the complete body)";
+                String detail = "body: " + length + " bytes after " + totalMs
+                        + " ms, and the rest did not arrive in time; send the request again";
                 reject(Problem.of(408, "timeout", "The request took too long", detail));
             }
         });

@@ -49,8 +49,8 @@ public final class AdminService {
     /** Returns the operations on users. Throws unless this is the metadata shard. */
     public Accounts accounts() {
         shard.broker().metadataShard().ifPresent(first -> {
-            throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName()
-                    + " at " + first.address() + ", which holds the users of all shards)");
+            throw AdminErrors.illegal("users: not stored in this shard; send the request to " + first.brokerName()
+                    + " at " + first.address() + ", which holds the users of all shards");
         });
         return new Accounts(new LoggedSettings(shard), shard.broker().authentication(), shard.principal());
     }

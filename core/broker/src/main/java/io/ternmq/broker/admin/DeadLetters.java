@@ -177,7 +177,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
-                            + " (expected: fewer; retry or redrive the one at that offset, or all)");
+                            + ", which is the limit; retry or redrive the one at that offset, or all");
         }
         marks.markRedriven(offset, position);
         raiseFloor(dead, marks);

@@ -30,8 +30,7 @@ public interface Cluster {
         @Override
         public CompletableFuture<Boolean> addShard(int shardCount) {
             return CompletableFuture.failedFuture(new RejectedException(
-                    ErrorCode.ILLEGAL,
-                    "shards: " + shardCount + " (expected: a server; an embedded queue has one shard)"));
+                    ErrorCode.ILLEGAL, "an embedded queue has one shard; use a server for " + shardCount + " shards"));
         }
 
         @Override
@@ -51,7 +50,7 @@ public interface Cluster {
 
         private static <T> CompletableFuture<T> refused() {
             return CompletableFuture.failedFuture(new RejectedException(
-                    ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
+                    ErrorCode.ILLEGAL, "this server is not a cluster node; send the request to one"));
         }
     };
 

@@ -204,7 +204,7 @@ public final class ClusterBootstrap {
         return Set.copyOf(data.values()).size() <= 1
                 ? null
                 : "cluster.nodes: several nodes have different data: " + data
-                        + " (expected: data on one node; start the others with empty data directories)";
+                        + "; keep the data of one node, and start the others with empty data directories";
     }
 
     /**

@@ -82,7 +82,7 @@ public final class Reconfiguration {
         if (newest == null) {
             throw new NoLeaderException("no leader: " + (members.size() - unreachable.size() - departed.size()) + " of "
                     + members.size()
-                    + " nodes respond (expected: a quorum with an elected leader)."
+                    + " nodes respond, and no quorum has elected one."
                     + (unreachable.isEmpty() ? "" : " Start " + unreachable + " again.")
                     + (departed.isEmpty()
                             ? ""

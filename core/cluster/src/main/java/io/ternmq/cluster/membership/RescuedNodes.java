@@ -39,7 +39,7 @@ public final class RescuedNodes {
             if (isRescued(node, settings.identity(), group, logId)) {
                 NodeAddress base = settings.shard().baseAddress(node);
                 throw new DifferentSettingsException(settings.directory() + ": belongs to the cluster that " + base
-                        + " has left with 'tern cluster rescue' (expected: an empty data directory). Move this node's"
+                        + " has left with 'tern cluster rescue'. Move this node's"
                         + " data directory away and start it with --join " + base
                         + ". If the rescue was a mistake, stop that node instead");
             }

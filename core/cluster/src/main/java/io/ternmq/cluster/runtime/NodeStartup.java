@@ -221,7 +221,7 @@ public final class NodeStartup implements AutoCloseable {
         if (Files.exists(settings.shardDirectory().resolve("log"))) {
             throw new DifferentSettingsException(settings.shardDirectory() + ": has messages, and the shard is on "
                     + NodeMembership.addresses(nodes.getPeers())
-                    + " (expected: an empty directory; a server with messages must bootstrap a cluster alone)");
+                    + "; join with an empty directory, since a server with messages must bootstrap a cluster alone");
         }
     }
 

@@ -11,8 +11,7 @@ public interface PasswordHashing {
     PasswordHashing NONE = new PasswordHashing() {
         @Override
         public String hash(String password) {
-            throw new IllegalArgumentException(
-                    "password: not supported by this broker (expected: a server with users)");
+            throw new IllegalArgumentException("password: not supported by this broker; use a server with users");
         }
 
         @Override

@@ -37,7 +37,7 @@ public interface SecretKeys {
 
         @Override
         public byte[] create() {
-            throw new IllegalArgumentException("secret: not supported by this broker (expected: a server with users)");
+            throw new IllegalArgumentException("secret: not supported by this broker; use a server with users");
         }
     };
 }

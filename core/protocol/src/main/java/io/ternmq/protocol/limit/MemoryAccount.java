@@ -105,9 +105,9 @@ public final class MemoryAccount implements AutoCloseable {
     public String reportRejection(MemoryUse use) {
         long usedBytes =
                 budget.usedBytes(use) + (use == MemoryUse.CONNECTIONS ? budget.usedBytes(MemoryUse.BORROWED) : 0);
-        String reason = "memory budget exhausted: " + usedBytes / KIB + " KiB for " + use.description()
-                + " (expected: room in " + MemoryBudget.SETTING + ", " + budget.sizeBytes() / KIB
-                + " KiB; it follows the heap, TERN_HEAP)";
+        String reason = "memory budget exhausted: " + usedBytes / KIB + " KiB for " + use.description() + "; raise "
+                + MemoryBudget.SETTING + " (now " + budget.sizeBytes() / KIB
+                + " KiB), which follows the heap, TERN_HEAP";
         long nowMs = clock.time();
         long dueMs = nextLogMs.get(use.ordinal());
         if (nowMs >= dueMs && nextLogMs.compareAndSet(use.ordinal(), dueMs, nowMs + LOG_INTERVAL_MS)) {

@@ -66,8 +66,7 @@ public final class ProducerSequences {
         if (decision.state().producers().isEmpty() && !areReplicasUpgraded.getAsBoolean()) {
             throw new RejectedException(
                     ErrorCode.BUSY,
-                    "idempotent producers: a replica is down or runs an earlier version (expected: all replicas"
-                            + " upgraded, and running together once)");
+                    "idempotent producers: a replica is down or runs an earlier version; upgrade all replicas, and let them run at the same time once");
         }
         if (sequence.first() != 0) {
             throw new RejectedException(

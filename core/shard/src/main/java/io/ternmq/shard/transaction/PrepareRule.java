@@ -28,7 +28,9 @@ final class PrepareRule implements AppendRule {
         int count = decision.state().halfMessages().count();
         if (count >= pendingMax) {
             command.reject(
-                    ErrorCode.BUSY, "transactions: " + count + " pending (expected: fewer than " + pendingMax + ")");
+                    ErrorCode.BUSY,
+                    "transactions: " + count + " pending, and the limit is " + pendingMax
+                            + "; commit or roll back some");
         }
         return count < pendingMax;
     }

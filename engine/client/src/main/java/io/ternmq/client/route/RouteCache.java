@@ -199,7 +199,7 @@ public final class RouteCache {
         return fetch(TEMPLATE_TOPIC).thenApply(template -> {
             if (template.writable().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic
-                        + "' does not exist, and auto-creation is disabled on the server (expected: one that exists)");
+                        + "' does not exist, and auto-creation is disabled on the server; create it first");
             }
             return cache(topic, template.asTemplateOf(topic));
         });

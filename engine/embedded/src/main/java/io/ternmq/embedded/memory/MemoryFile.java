@@ -167,8 +167,7 @@ final class MemoryFile implements StorageFile {
         } catch (OutOfMemoryError e) {
             throw new IOException(
                     "memory: the process cannot allocate " + bytes
-                            + " bytes (expected: free memory; see the setting 'memory' and the JVM's "
-                            + "-XX:MaxDirectMemorySize)",
+                            + " bytes; lower the setting 'memory', or raise the JVM's -XX:MaxDirectMemorySize",
                     e);
         }
     }

@@ -52,8 +52,8 @@ final class CatalogReader {
     <T> List<T> rows(String query, Statements.RowReader<T> reader, List<?> values) {
         List<T> rows = sql.list(query + " LIMIT " + (ROWS_MAX + 1), reader, values);
         if (rows.size() > ROWS_MAX) {
-            throw AdminException.invalid("partitions, groups or group offsets: more than " + ROWS_MAX
-                    + " (expected: fewer, or a request for one topic or group)");
+            throw AdminException.invalid(
+                    "partitions, groups or group offsets: more than " + ROWS_MAX + "; ask for one topic or group");
         }
         return rows;
     }

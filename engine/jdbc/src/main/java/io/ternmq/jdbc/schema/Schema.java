@@ -63,11 +63,12 @@ public final class Schema {
             }
             if (version < SchemaScripts.VERSION_MIN) {
                 throw new UnavailableException("schema: version " + version + " of the tables '" + prefix
-                        + "…' (expected: " + newest + "). Run the script that this prints: " + printCommand(version));
+                        + "…' is too old for this release, which uses version " + newest
+                        + ". Run the script that this prints: " + printCommand(version));
             }
             if (version < newest) {
                 LOG.warn(
-                        "Using version {} of the schema '{}…' (expected: {}): {}. To upgrade, run the SQL printed by: {}",
+                        "Using version {} of the schema '{}…' instead of version {}: {}. To upgrade, run the SQL printed by: {}",
                         version,
                         prefix,
                         newest,
@@ -124,8 +125,8 @@ public final class Schema {
             }
             if (version > 2) {
                 hidden = Optional.of("schedules and attributes in the tables '" + prefix + "…' are not available: "
-                        + e.getMessage() + " (expected: the stored procedures of schema version " + version
-                        + ", and the EXECUTE privilege on them)");
+                        + e.getMessage() + "; create the stored procedures of schema version " + version
+                        + ", and grant the EXECUTE privilege on them");
             }
             return usable;
         }

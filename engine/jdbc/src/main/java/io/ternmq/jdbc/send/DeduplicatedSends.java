@@ -117,12 +117,12 @@ public final class DeduplicatedSends {
                 }
             }
         }
-        throw new BusyException("sending: other processes keep sending the same ids (expected: a retry)");
+        throw new BusyException("sending: other processes keep sending the same ids; try again");
     }
 
     private static SQLException busyIfLocked(SQLException e) {
         if (SqlFailures.isLocked(e)) {
-            throw new BusyException("id: an open transaction is sending the same one (expected: its end)", e);
+            throw new BusyException("id: an open transaction is sending the same one; try again after it ends", e);
         }
         return e;
     }

@@ -41,7 +41,7 @@ public final class ProcessIds {
                 .toList();
         if (!previous.isEmpty()) {
             throw new UnsupportedException(feature + ": the processes " + previous
-                    + " run a previous release, which would ignore it (expected: all processes updated first)");
+                    + " run a previous release, which would ignore it; update all processes first");
         }
     }
 
@@ -58,8 +58,8 @@ public final class ProcessIds {
                 .toList();
         if (!behind.isEmpty()) {
             throw new UnsupportedException(feature + ": the processes " + behind
-                    + " run a previous release or use an older schema version, and would ignore it (expected: none;"
-                    + " update each, or restart it if it started before the schema was upgraded)");
+                    + " run a previous release or use an older schema version, and would ignore it;"
+                    + " update each, or restart it if it started before the schema was upgraded");
         }
     }
 

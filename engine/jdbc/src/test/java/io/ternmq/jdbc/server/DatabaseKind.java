@@ -60,7 +60,7 @@ public enum DatabaseKind {
      */
     public Path programs() {
         return folder().orElseThrow(() -> {
-            String missing = this + " is not on this machine (expected: " + origin + ")";
+            String missing = this + " is not on this machine; it needs " + origin;
             boolean isNeeded = "true".equals(System.getenv(CI)) && this != MYSQL;
             return isNeeded ? new IllegalStateException(missing) : new TestAbortedException(missing);
         });

@@ -88,7 +88,8 @@ record AdminCalls(Supplier<ServerAdmin> admins) {
             }
         }
         if (!admin.missingShards().isEmpty()) {
-            String detail = "shards: " + admin.missingShards() + " have no reachable leader (expected: all reachable)";
+            String detail =
+                    "shards: " + admin.missingShards() + " have no reachable leader; try again when they have one";
             throw isChange ? new OutcomeUnknownException(detail) : new UnavailableException(detail);
         }
         return result;

@@ -33,7 +33,7 @@ record TranslatedDelays(AdminCalls calls, Converters converters, String topic) i
             TimerAdmin.Listing listing = admin.timers().next(topic, id, countMax);
             if (listing.messages().isEmpty() && !listing.complete()) {
                 throw new UnsupportedException("delayed messages: too many to search for those of '" + topic
-                        + "' (expected: fewer; TernMQ.recall cancels one by its receipt)");
+                        + "'; use TernMQ.recall to cancel one by its receipt");
             }
             return listing.messages().stream()
                     .map(timed -> new Entry(

@@ -302,7 +302,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     public void commit() {
         if (!plan.commits()) {
             throw new IllegalStateException("the reader of '" + plan.topic()
-                    + "' cannot commit offsets (expected: a reader with a group or an offsets file)");
+                    + "' cannot commit offsets; open it with a group or an offsets file");
         }
         Awaiting.get(plan.positions().commit());
     }

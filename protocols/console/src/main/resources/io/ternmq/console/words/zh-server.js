@@ -49,7 +49,7 @@ export default {
   'stopped: {reason}; restart the server to recover': '已停止：{reason}；请重启服务器以恢复',
   'read-only: {reason}; set log.accept-damage=true to allow writes again': '只读：{reason}；设置 log.accept-damage=true 可恢复写入',
   'corruption: {n} ranges of the log are unreadable; see the server log for their positions': '数据损坏：日志中有 {n} 处无法读取；具体位置见服务器日志',
-  'disk full: {free} MiB free (expected: at least {reserve}); messages are rejected until space is freed': '磁盘已满：剩余 {free} MiB（至少需要 {reserve} MiB）；释放空间前将拒绝写入',
+  'disk full: {free} MiB free; messages are rejected until {reserve} MiB are free': '磁盘已满：剩余 {free} MiB（至少需要 {reserve} MiB）；释放空间前将拒绝写入',
   'disk nearly full: {free} MiB free; messages are rejected below {reserve}': '磁盘将满：剩余 {free} MiB；低于 {reserve} MiB 时将拒绝写入',
   'disk: {directory} cannot be checked: {reason}': '磁盘：无法检查 {directory}：{reason}',
   'cluster: the node {node} has been unreachable for {n} s; restart or replace it': '集群：节点 {node} 已有 {n} 秒无法连接；请重启或替换该节点',

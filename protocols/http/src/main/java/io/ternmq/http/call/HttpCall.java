@@ -411,7 +411,7 @@ public final class HttpCall {
                     "busy",
                     "Too many responses in flight",
                     "response: " + responseBody.length()
-                            + " bytes (expected: a smaller page, or fewer reads at once)"));
+                            + " bytes do not fit in memory now; read a smaller page, or fewer pages at once"));
         }
     }
 

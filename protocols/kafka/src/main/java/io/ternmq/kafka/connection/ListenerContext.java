@@ -67,7 +67,7 @@ public final class ListenerContext {
         channel.closeFuture().addListener(closed -> connections.decrementAndGet());
         int countMax = limits.connectionsMax();
         return count > countMax
-                ? reject(channel, "there are " + (count - 1) + " connections (expected: at most " + countMax + ")")
+                ? reject(channel, "there are " + (count - 1) + " connections, and the limit is " + countMax)
                 : charge(channel, CONNECTION_BYTES);
     }
 

@@ -134,7 +134,7 @@ final class AcquiredRecordTable {
         return new ShareException(
                 KafkaError.INVALID_RECORD_STATE,
                 "offsets " + first + ".." + last
-                        + ": not all held by this member (expected: an acknowledgement before the lock expires)");
+                        + ": not all held by this member; acknowledge records before their lock expires");
     }
 
     private static void collect(

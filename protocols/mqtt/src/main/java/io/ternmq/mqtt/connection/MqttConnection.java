@@ -451,7 +451,7 @@ final class MqttConnection implements SessionConnection {
             String see = keepAliveS == limits.keepAliveSMax() ? "; see mqtt.keep-alive-max" : "";
             reject(
                     ReasonCode.KEEP_ALIVE_TIMEOUT,
-                    "packets: none (expected: one every " + keepAliveS + " s" + see + ")");
+                    "keep-alive timeout; send a packet at least every " + keepAliveS + " s" + see);
         } else if (nowMs - Math.max(unreadSinceMs, progressMs) > limits.stalledMs()) {
             timedOut("connection.stall-timeout", "data: unread", limits.stalledMs());
         } else if (session != null && !principal().isAuthenticated()) {

@@ -112,7 +112,7 @@ final class SubscribeHandler {
         if (SysTopics.covers(text)) {
             return require(
                     user.mayRead() || user.mayReceiveSome(text, client.id()),
-                    "the user may not receive '" + text + "' (expected: the role reader, or a grant on it)");
+                    "the user may not receive '" + text + "'; that needs the role reader, or a grant on it");
         }
         if (text.startsWith("$")) {
             return reserved(text);

@@ -75,7 +75,8 @@ final class HttpMembers implements AutoCloseable {
         if (joined.size() >= COUNT_MAX) {
             throw new RejectedException(
                     ErrorCode.BUSY,
-                    "groups and topics being consumed: " + joined.size() + " (expected: fewer than " + COUNT_MAX + ")");
+                    "groups and topics being consumed: " + joined.size()
+                            + ", which is the limit; try again when some are idle");
         }
         if (!memory.hasCapacity(MemoryUse.DELIVERIES, MEMBER_BYTES)) {
             throw RejectedException.overBudget(memory, MemoryUse.DELIVERIES);

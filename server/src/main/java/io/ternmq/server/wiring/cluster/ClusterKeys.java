@@ -105,7 +105,7 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     }
 
     private String advice(List<String> problems) {
-        return "key file: " + String.join(", ", problems) + " (expected: the same key on all nodes). Copy "
+        return "key file: " + String.join(", ", problems) + ". All nodes need the same key. Copy "
                 + file.path().toAbsolutePath() + " from " + nodes.self()
                 + " to access.key in each data directory, or to access.key-file"
                 + " where that is set. No restart is needed";

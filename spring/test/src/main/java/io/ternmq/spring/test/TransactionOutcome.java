@@ -53,7 +53,7 @@ final class TransactionOutcome implements TransactionSynchronization {
                 || !TransactionSynchronizationManager.isSynchronizationActive()) {
             throw new InvalidRequestException(
                     "joining a " + (resource instanceof DataSource ? "DataSource" : "Connection")
-                            + ": no Spring transaction runs on it (expected: a call within @Transactional or a TransactionTemplate)");
+                            + ": no Spring transaction runs on it; call within @Transactional or a TransactionTemplate");
         }
     }
 

@@ -265,7 +265,7 @@ class DlqCommandsTest {
         makeDeadLetters("purged", "g-purged", 3);
         tern.succeed("dlq redrive g-purged --offset 0 --offset 2");
         tern.misuse("dlq purge g-purged");
-        assertThat(tern.err()).contains("purging the dead letters of group 'g-purged' (expected: --yes)");
+        assertThat(tern.err()).contains("purging the dead letters of group 'g-purged' needs a confirmation; add --yes");
         tern.succeed("dlq purge g-purged --yes --json");
         assertThat(tern.json().number("purged", -1)).isEqualTo(3);
         tern.fail("dlq show g-purged");

@@ -51,7 +51,7 @@ final class RemotingGrowth {
                             "v".repeat(4_000))));
     static final Dimension TRANSACTIONS = new Dimension(
             "remoting pending transactions",
-            BUDGET + "|pending .expected",
+            BUDGET + "|pending, and the limit",
             server -> many(server, RemotingGrowth::prepare));
     static final Dimension LEASES = new Dimension(
             "remoting leased partitions",

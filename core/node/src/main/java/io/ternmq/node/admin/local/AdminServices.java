@@ -25,8 +25,7 @@ public record AdminServices(
 
     private static <S> Function<LocalShard, S> absent(String area) {
         return shard -> {
-            throw AdminException.unsupported(
-                    area + ": not served here (expected: a server, or a queue with a console)");
+            throw AdminException.unsupported(area + ": not served here; use a server, or a queue with a console");
         };
     }
 }

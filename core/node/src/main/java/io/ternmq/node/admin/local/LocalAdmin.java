@@ -102,7 +102,7 @@ public record LocalAdmin(
         ShardMqtt mqtt = services.mqtt();
         if (mqtt == null || shard.number() != 0) {
             throw AdminException.unsupported(
-                    "MQTT: not served here (expected: the first shard of a server with mqtt.enabled)");
+                    "MQTT: not served here; send the request to the first shard of a server with mqtt.enabled");
         }
         return mqtt.admin();
     }
@@ -155,8 +155,8 @@ public record LocalAdmin(
 
     private void requireMetadataShard(String subject) {
         if (shard.number() != 0) {
-            throw AdminException.invalid(subject + ": not stored in this shard (expected: a request to "
-                    + shard.node().router().metadata().brokerName() + ")");
+            throw AdminException.invalid(subject + ": not stored in this shard; send the request to "
+                    + shard.node().router().metadata().brokerName());
         }
     }
 }

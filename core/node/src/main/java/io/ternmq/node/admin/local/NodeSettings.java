@@ -8,8 +8,7 @@ import io.ternmq.protocol.access.SettingStore;
 public interface NodeSettings {
     /** Rejects all access; used by an embedded queue, which has no server settings. */
     NodeSettings NONE = store -> {
-        throw AdminException.unsupported(
-                "settings: of an embedded queue (expected: of a server; an application configures its own queue)");
+        throw AdminException.unsupported("an embedded queue has no server settings; configure it in its application");
     };
 
     /** @param store the metadata shard's key-value records */

@@ -93,8 +93,8 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
         try {
             long freeBytes = Files.getFileStore(dataDirectory).getUsableSpace();
             if (freeBytes < reserveBytes) {
-                return "disk full: " + freeBytes / MIB + " MiB free (expected: at least " + reserveBytes / MIB
-                        + "); messages are rejected until space is freed";
+                return "disk full: " + freeBytes / MIB + " MiB free; messages are rejected until " + reserveBytes / MIB
+                        + " MiB are free";
             }
             return freeBytes < 2 * reserveBytes
                     ? "disk nearly full: " + freeBytes / MIB + " MiB free; messages are rejected below "

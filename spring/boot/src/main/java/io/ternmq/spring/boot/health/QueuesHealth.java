@@ -90,10 +90,10 @@ final class QueuesHealth {
     private List<String> lagViolations(Lag lag) {
         List<String> reasons = new ArrayList<>();
         if (lagMessagesMax != null && lag.messages() > lagMessagesMax) {
-            reasons.add(lag.messages() + " messages wait (expected: at most " + lagMessagesMax + ")");
+            reasons.add(lag.messages() + " messages wait, and the limit is " + lagMessagesMax);
         }
         if (lagAgeMax != null && lag.age().compareTo(lagAgeMax) > 0) {
-            reasons.add("a message has waited for " + lag.age() + " (expected: at most " + lagAgeMax + ")");
+            reasons.add("a message has waited for " + lag.age() + ", and the limit is " + lagAgeMax);
         }
         return reasons;
     }

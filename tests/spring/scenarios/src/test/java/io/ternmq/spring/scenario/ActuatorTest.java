@@ -60,7 +60,7 @@ class ActuatorTest {
                 .pause();
         template.queue().send(Collections.nCopies(201, Message.to("behind").body("work")));
         HttpResponse<String> behind = answer(HttpRequest.newBuilder(), "health/ternmq");
-        assertThat(behind.body()).contains("201 messages wait (expected: at most 200)");
+        assertThat(behind.body()).contains("201 messages wait, and the limit is 200");
         assertThat(behind.statusCode()).isEqualTo(503);
         assertThat(registry.remove("behind")).isTrue();
         assertThat(answer(HttpRequest.newBuilder(), "health/ternmq").statusCode())
