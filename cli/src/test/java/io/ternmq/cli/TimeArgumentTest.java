@@ -76,7 +76,7 @@ class TimeArgumentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2026-06-15T12:00:01Z", "in 1h", "4102444800", "1999-12-31", "0000000001"})
-    void refusesWhatCannotBeMeantAsThePast(String text) {
+    void rejectsImplausiblePastTimes(String text) {
         assertThatThrownBy(() -> TimeArgument.past("--to", text, NOW_MS))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("'" + text + "' would be ")
@@ -92,7 +92,7 @@ class TimeArgumentTest {
     }
 
     @Test
-    void saysWhatIsMeantAndHowFarThatIs() {
+    void describesTheParsedTimeAndItsDistance() {
         assertThat(TimeArgument.describe(NOW_MS - 5_430_000, NOW_MS)).endsWith(" (1 h 30 min ago)");
         assertThat(TimeArgument.describe(NOW_MS + 90_000, NOW_MS)).endsWith(" (in 1 min 30 s)");
         assertThat(TimeArgument.describe(NOW_MS, NOW_MS)).endsWith(" (now)");

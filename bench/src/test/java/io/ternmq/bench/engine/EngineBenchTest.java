@@ -23,7 +23,7 @@ class EngineBenchTest {
     private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
 
     @Test
-    void tellsWhichShareOfTheDiskIsLeft() throws IOException {
+    void reportsTheRemainingShareOfTheDisk() throws IOException {
         new AppendBench(options("--mib 4 --rounds 1"), out).run();
         assertThat(results()).singleElement().satisfies(line -> {
             assertThat(line.number("plain_mb_s").orElse(0)).isPositive();
@@ -32,7 +32,7 @@ class EngineBenchTest {
     }
 
     @Test
-    void tellsTheCostOfEachTenth() throws IOException {
+    void reportsTheCostOfEachTenth() throws IOException {
         new CostBench(options("--messages 10000"), out).run();
         assertThat(results()).hasSize(11);
     }
@@ -46,7 +46,7 @@ class EngineBenchTest {
     }
 
     @Test
-    void tellsWhatTheFileAndTheThreadsLeaveToAQueueInThisProcess() throws Exception {
+    void reportsTheFileAndThreadBaselinesOfAnEmbeddedQueue() throws Exception {
         new EmbeddedBench(options("--count 1024 --forces 20 --rounds 1"), out).run();
         assertThat(results()).singleElement().satisfies(line -> {
             assertThat(line.number("async_share").orElse(0)).isPositive();

@@ -29,7 +29,7 @@ class JsonLineTest {
     }
 
     @Test
-    void refusesALineThatIsNoResult() {
+    void rejectsAnInvalidResultLine() {
         assertThatThrownBy(() -> JsonLine.parse("listening")).isInstanceOf(IllegalArgumentException.class);
     }
 }

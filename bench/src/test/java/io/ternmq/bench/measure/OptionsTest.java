@@ -25,7 +25,7 @@ class OptionsTest {
     }
 
     @Test
-    void namesTheValueThatIsNoNumber() {
+    void namesANonNumericValue() {
         Options options = new Options(List.of("--threads", "many"));
         assertThatThrownBy(() -> options.count("threads", 1)).hasMessageContaining("--threads: 'many'");
     }

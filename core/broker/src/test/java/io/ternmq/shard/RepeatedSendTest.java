@@ -82,7 +82,7 @@ class RepeatedSendTest {
     }
 
     @Test
-    void anAttemptThatWasOvertakenByTheNextOneIsNoNewMessage() {
+    void anAttemptOvertakenByItsRetryIsDeduplicated() {
         Sender sender = connected();
         sender.clockMs = 2_000;
         sender.send("orders", "one", id("a")); // the second attempt

@@ -16,7 +16,7 @@ class CorruptionTrackerTest {
     });
 
     @Test
-    void tellsOfEachPlaceOnce() {
+    void reportsEachPositionOnce() {
         corruptionTracker.report(7, 1, "broken");
         corruptionTracker.report(7, 1, "broken");
         corruptionTracker.report(8, 1, "broken");

@@ -18,7 +18,7 @@ class MissingFileTest {
     private final LogFixture fixture = new LogFixture(1).open();
 
     @Test
-    void isToldOnceWhenTheLogIsOpenedAndNotForEachMessage() {
+    void aMissingSegmentIsReportedOnceAtOpen() {
         String lost = loseAFile(2);
         assertThat(fixture.reports)
                 .singleElement()
@@ -48,7 +48,7 @@ class MissingFileTest {
     }
 
     @Test
-    void isToldOfTheFirstFileToo() {
+    void aMissingFirstSegmentIsReported() {
         loseAFile(0);
         assertThat(fixture.reports).singleElement().asString().contains("damaged 0+", MISSING);
         assertThat(fixture.messages(0)).hasSizeBetween(COUNT - 20, COUNT - 10).endsWith(COUNT - 1L);
@@ -92,7 +92,7 @@ class MissingFileTest {
     }
 
     @Test
-    void ofAllSegmentsIsRefusedWithWhatToPutBack() {
+    void aLogWithoutSegmentsIsRejectedWithRestoreAdvice() {
         fixture.send(0, 1, 1000);
         fixture.checkpoint();
         fixture.close();
@@ -104,7 +104,7 @@ class MissingFileTest {
     }
 
     @Test
-    void aFolderOfEmptyFilesIsNoNewLog() {
+    void aDirectoryOfEmptyFilesIsNotOpenedAsANewLog() {
         fixture.send(0, 1, 1000);
         fixture.checkpoint();
         fixture.close();

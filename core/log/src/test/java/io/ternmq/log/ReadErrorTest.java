@@ -160,7 +160,7 @@ class ReadErrorTest {
     }
 
     @Test
-    void aPassingReadErrorIsNoDamageToAStart() {
+    void aTransientReadErrorAtStartupIsNotCorruption() {
         List<Long> positions = sendMany(10, LARGE);
         fixture.kill();
         fixture.disk.failReads(FIRST, positions.get(4) + MIDDLE, positions.get(4) + MIDDLE + 1, 1);
@@ -224,7 +224,7 @@ class ReadErrorTest {
     }
 
     @Test
-    void aSegmentThatCouldNotBeDeletedIsToldOnceAndDeletedLater() {
+    void aFailedSegmentDeletionIsReportedOnceAndRetried() {
         fixture.close();
         fixture.settings = fixture.settings.withSizes(16 * 1024, 0, 2048);
         fixture.open();

@@ -145,7 +145,7 @@ class RecordBatchLogTest {
     }
 
     @Test
-    void aPositionInsideABatchFindsNoMessageAndIsNoCorruption() {
+    void aPositionInsideABatchFindsNoMessageAndIsNotCorruption() {
         sendBatch(20);
         sendBatch(20);
 

@@ -109,7 +109,7 @@ class RecoveryTest {
     }
 
     @Test
-    void saysThatThereIsNoRoomForALostIndexAndOpensOnceThereIs() {
+    void rebuildingAnIndexReportsAFullDiskAndSucceedsOnceSpaceIsFree() {
         sendMany(3);
         fixture.kill();
         fixture.disk.paths().stream().filter(path -> path.startsWith("index/")).forEach(fixture.disk::lose);
@@ -173,7 +173,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsDamageFromATornTailWhenTheDurableFileIsMissing() {
+    void distinguishesCorruptionFromATornTailWithoutTheDurableFile() {
         List<Long> positions = sendMany(5);
         fixture.kill();
         fixture.disk.lose("durable");
@@ -208,7 +208,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsEveryFewSecondsHowFarALongOpeningIs() throws Exception {
+    void reportsTheProgressOfALongRecovery() throws Exception {
         sendMany(10);
         long end = fixture.log.endPosition();
         fixture.kill();

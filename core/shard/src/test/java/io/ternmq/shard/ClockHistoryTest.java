@@ -81,7 +81,7 @@ class ClockHistoryTest {
     }
 
     @Test
-    void downtimeIsNoProblemButATimeThatTheClockShowedTwiceIs() {
+    void downtimeIsAcceptedButAnAmbiguousTimeIsNot() {
         shard.topic("orders", 1);
         long lastMs = send(1_000).get(2);
         shard.stop();

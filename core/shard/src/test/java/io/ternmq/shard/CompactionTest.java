@@ -141,7 +141,7 @@ class CompactionTest {
     }
 
     @Test
-    void binaryKeysAreCompactedAndAnEmptyValueIsNoTombstone() {
+    void binaryKeysAreCompactedAndAnEmptyValueIsNotATombstone() {
         shard.send(TOPIC, 0, "old", Map.of("__TERN_KEY", "bAAE"));
         shard.send(TOPIC, 0, "old", Map.of("__TERN_KEY", "bAAI"));
         shard.send(TOPIC, 0, "text", Map.of("KEYS", "bAAI"));

@@ -119,7 +119,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aTakerThatWaitsIsToldAndCounted() {
+    void aWaitingLeaseRequestGetsAResponseAndIsCounted() {
         try (ShardFixture shard = fixture(Flush.SYNC)) {
             shard.topic("orders", 1);
             Consuming group = group(shard);

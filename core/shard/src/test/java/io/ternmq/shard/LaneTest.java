@@ -467,7 +467,7 @@ class LaneTest {
     }
 
     @Test
-    void tooManyLanesOfATopicAreToldSo() {
+    void lanesBeyondTheLimitOfATopicAreRejected() {
         for (int i = 0; i < 64; i++) {
             join(base.inLane("lane" + i, "member" + i));
         }

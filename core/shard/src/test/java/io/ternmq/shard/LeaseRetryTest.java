@@ -58,7 +58,7 @@ class LeaseRetryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRedeliveryTellsAnExpiredLeaseFromARetry(boolean restarts) {
+    void aRedeliveryDistinguishesAnExpiredLeaseFromARetry(boolean restarts) {
         List.of("released", "expired", "extended", "nacked").forEach(body -> shard.send("orders", body));
         List<Held> held = billing.take(4);
         billing.change(held.get(2), 1_000);

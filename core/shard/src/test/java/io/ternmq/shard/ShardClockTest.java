@@ -14,7 +14,7 @@ class ShardClockTest {
     private final ShardClock time = new ShardClock(clock, clock, 0);
 
     @Test
-    void itIsTheClocks() {
+    void followsTheWallClock() {
         assertThat(time.advance()).isEqualTo(START_MS);
         clock.advance(HOUR_MS);
         assertThat(time.timeMs()).isEqualTo(START_MS + HOUR_MS);
@@ -73,7 +73,7 @@ class ShardClockTest {
     }
 
     @Test
-    void itIsNotAheadWhenItsThreadRestedBetweenLookingAtTheClockAndAtWhatPassed() {
+    void aPauseBetweenClockReadingsDoesNotPutTheTimeAhead() {
         ShardClock resting = restingAtReading(4); // the constructor makes two
         assertThat(resting.advance()).isLessThanOrEqualTo(clock.time());
         assertThat(resting.aheadMs()).isZero();

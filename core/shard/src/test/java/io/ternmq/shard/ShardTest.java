@@ -101,7 +101,7 @@ class ShardTest {
     }
 
     @Test
-    void aWaitingConsumerIsToldWhenItsTimeIsOver() {
+    void aWaitingConsumerIsNotifiedOfItsTimeout() {
         shard.topic("orders", 1);
         ShardFixture.Waiting waiting = shard.await("orders", 0, 15_000);
         shard.advance(14_000);

@@ -211,7 +211,7 @@ class TransactionTest {
     }
 
     @Test
-    void aQuestionIsTheMessageAsItsProducerKnowsIt() {
+    void aTransactionCheckCarriesTheOriginalMessage() {
         ShardFixture.Sent half = shard.prepare("orders", 1, "paid", Map.of("UNIQ_KEY", "U1"));
         shard.advance(TIMEOUT_MS);
 

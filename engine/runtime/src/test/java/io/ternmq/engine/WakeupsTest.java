@@ -25,13 +25,13 @@ class WakeupsTest {
     }
 
     @Test
-    void oneIsWokenAtOnce() {
+    void aSingleCallerIsWokenAtOnce() {
         wakeups.wake(callers.get(1));
         assertThat(permits()).containsExactly(0, 1, 0, 0, 0, 0);
     }
 
     @Test
-    void manyAreWokenWhenAllHaveTheirAnswersOrByWhoIsAboutToWait() {
+    void batchedCallersAreWokenAfterTheBatchOrByAHelpingThread() {
         wakeups.batch(() -> {
             callers.forEach(wakeups::wake);
             assertThat(permits()).containsOnly(0);

@@ -75,7 +75,7 @@ class CallbackThreadTest {
     }
 
     @Test
-    void oneThatFailsDoesNotKeepTheNextFromRunning() throws Exception {
+    void aFailingCallbackDoesNotBlockTheNext() throws Exception {
         CountDownLatch left = new CountDownLatch(1);
         callbacks.execute(() -> {
             throw new AssertionError("the application's mistake");

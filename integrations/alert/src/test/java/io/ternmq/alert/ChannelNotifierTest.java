@@ -28,7 +28,7 @@ class ChannelNotifierTest {
     private List<AlertSilence> silences = List.of();
 
     @Test
-    void tellsOnceThenAgainAfterTheIntervalThenThatItIsOver() {
+    void notifiesOnceRepeatsAfterTheIntervalAndReportsResolution() {
         assertThat(told(0, ONE, TWO)).isEqualTo(new AlertNotification("s", List.of(ONE, TWO), List.of()));
         assertThat(told(HOUR_MS - 1, ONE, TWO)).isNull();
         assertThat(told(HOUR_MS, ONE)).isEqualTo(new AlertNotification("s", List.of(ONE), List.of(TWO)));
@@ -57,7 +57,7 @@ class ChannelNotifierTest {
     }
 
     @Test
-    void knowsAfterARestartWhatItWasTold() {
+    void remembersSentNotificationsAfterARestart() {
         assertThat(told(0, ONE)).isNotNull();
         ChannelNotifier next = new ChannelNotifier(CHANNEL, channelNotifier.notified());
         assertThat(next.next("s", List.of(ONE), Map.of("r", RULE), silences, 1)).isNull();

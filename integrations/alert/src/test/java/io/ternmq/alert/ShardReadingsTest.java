@@ -10,7 +10,7 @@ class ShardReadingsTest {
     private final ShardReadings readings = new ShardReadings();
 
     @Test
-    void aLeaderOfAnEarlierVersionIsNoDamageButAMissingLeaderIs() {
+    void aMissingLeaderIsAFaultButAnOlderLeaderIsNot() {
         for (int round = 0; round < 3; round++) {
             assertThat(damageWithoutResponse(true)).isZero();
         }

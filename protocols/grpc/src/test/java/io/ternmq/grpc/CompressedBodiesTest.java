@@ -140,7 +140,7 @@ class CompressedBodiesTest {
     }
 
     @Test
-    void anAnswerHoldsSoMuchOnlyHoweverSmallItWasCompressed() throws Exception {
+    void theResponseLimitAppliesToDecompressedSize() throws Exception {
         byte[] packed = zlib(new byte[MIB]);
         for (int i = 0; i < 4; i++) {
             sendCompressed(packed);

@@ -170,7 +170,7 @@ class GrpcLimitsTest {
     }
 
     @Test
-    void clientsTogetherNameOnlySoMuch() {
+    void theTotalSizeOfAllClientsNamesIsLimited() {
         Settings names = Settings.newBuilder()
                 .setClientType(ClientType.PRODUCER)
                 .setPublishing(Publishing.newBuilder()

@@ -175,7 +175,7 @@ class GrpcLoadTest {
     }
 
     @Test
-    void aClientThatDoesNotReadWhatItIsToldIsNotToldMore(@TempDir Path folder) {
+    void telemetryStopsForAClientThatDoesNotRead(@TempDir Path folder) {
         Settings settings = TelemetryTest.consumer(GrpcFixture.GROUP).toBuilder()
                 .setUserAgent(UA.newBuilder().setHostname("h".repeat(60 * 1024)))
                 .build();

@@ -193,7 +193,7 @@ class PullTest {
     }
 
     @Test
-    void aTagWhoseHashIsThatOfNoTagIsToldFromNone() {
+    void aTagIsDistinguishedFromNoTagDespiteAnEqualHash() {
         String tag = "f5a5a608";
         assertThat(TagHash.of(tag)).isEqualTo(TagHash.of(null));
         sendTagged("", "a");
@@ -205,7 +205,7 @@ class PullTest {
     }
 
     @Test
-    void anOffsetThatIsNotThereIsIllegalAndTheNearestIsTold() {
+    void anOutOfRangeOffsetIsRejectedWithTheNearestValidOne() {
         sendTagged("t", "a");
 
         assertThat(pulled(pull(5))).isEqualTo(new Pulled(Code.ILLEGAL_OFFSET, List.of(), 1));

@@ -375,7 +375,7 @@ class StatusCodesTest {
     }
 
     @Test
-    void whereThereIsNothingTheMessageIsNotFound() {
+    void anEmptyReceiveReturnsMessageNotFound() {
         assertThat(received(receive()
                         .setGroup(resource("empty"))
                         .setFilterExpression(FilterExpression.newBuilder().setExpression("no-such-tag"))))
@@ -383,7 +383,7 @@ class StatusCodesTest {
     }
 
     @Test
-    void aReceiptHandleThatIsNoneOrOldIsInvalid() {
+    void aMalformedOrStaleReceiptHandleIsInvalid() {
         assertThat(acknowledged(TOPIC, GROUP, "nonsense")).isEqualTo(Code.INVALID_RECEIPT_HANDLE);
         assertThat(acknowledged(TOPIC, GROUP, "t.0.zz.0")).isEqualTo(Code.INVALID_RECEIPT_HANDLE);
         assertThat(client.changeInvisibleDuration(ChangeInvisibleDurationRequest.newBuilder()
@@ -428,7 +428,7 @@ class StatusCodesTest {
     }
 
     @Test
-    void aRequestAcknowledgesSoManyMessagesOnly() {
+    void acknowledgementsPerRequestAreLimited() {
         String[] handles = new String[1_025];
         Arrays.fill(handles, "t.0.0.0");
         assertThat(acknowledged(TOPIC, GROUP, handles)).isEqualTo(Code.BAD_REQUEST);

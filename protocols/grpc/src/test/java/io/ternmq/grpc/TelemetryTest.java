@@ -69,7 +69,7 @@ class TelemetryTest {
     }
 
     @Test
-    void aProducerIsToldHowToSend() {
+    void aProducerReceivesItsPublishingSettings() {
         var stream = new TelemetryClient(fixture.channel(), "p1", producer());
 
         TelemetryCommand answer = stream.await(1).get(0);
@@ -85,7 +85,7 @@ class TelemetryTest {
     }
 
     @Test
-    void aConsumerIsToldTheBackOffOfItsGroup() {
+    void aConsumerReceivesTheBackoffOfItsGroup() {
         fixture.group(new GroupConfig(
                 "doubling", true, true, true, 1, 5, true, Map.of(), new RetryPolicy.Exponential(1_000, 60_000, 2)));
         var stream = new TelemetryClient(fixture.channel(), "c1", consumer("doubling"));

@@ -247,7 +247,7 @@ class HomeShardsTest {
     }
 
     @Test
-    void aLeaderChangeOfAnotherShardDisconnectsNobody() throws Exception {
+    void aLeaderChangeOfAnotherShardDisconnectsNoClient() throws Exception {
         String name = nameIn(1, "jobs");
         try (var client = connected()) {
             assertThat(client.publish(name, 1, false).next()).isEqualTo(Packet.of(PUBREC, 1));

@@ -93,7 +93,7 @@ class AdministrationTest {
     }
 
     @Test
-    void aGroupIsResetByTimeWhereItsMembersAreToldToo() {
+    void aResetByTimeAlsoNotifiesTheMembers() {
         BrokerFixture.send(client, "orders", 0, "a", Map.of());
         broker.clock.advance(1_000);
         BrokerFixture.send(client, "orders", 0, "b", Map.of());
@@ -196,7 +196,7 @@ class AdministrationTest {
     }
 
     @Test
-    void oneGroupGoesOnWhereAnotherIs() {
+    void offsetsAreClonedFromAnotherGroup() {
         BrokerFixture.send(client, "orders", 0, "a", Map.of());
         commit(0, 1);
 
@@ -264,7 +264,7 @@ class AdministrationTest {
     }
 
     @Test
-    void theBrokerTellsHowItIsDoing() {
+    void theBrokerReportsItsRuntimeStatistics() {
         assertThat(text(RequestCode.GET_BROKER_RUNTIME_INFO)).contains("\"brokerActive\":\"true\"", "\"putTps\":");
         assertThat(text(RequestCode.GET_BROKER_CONFIG)).contains("brokerName=broker-a");
         assertThat(text(RequestCode.GET_BROKER_CLUSTER_INFO)).contains("\"DefaultCluster\":[\"broker-a\"]");
@@ -273,7 +273,7 @@ class AdministrationTest {
     }
 
     @Test
-    void theBrokerTellsOfDamageInItsLog() throws IOException {
+    void theBrokerReportsLogCorruption() throws IOException {
         long position = OffsetMessageId.decode(BrokerFixture.send(client, "orders", 0, "to be damaged", Map.of())
                         .get("msgId"))
                 .position();

@@ -119,7 +119,7 @@ class AssignmentTest {
     }
 
     @Test
-    void whereThereIsNothingToSayTheClientKeepsWhatItHas() {
+    void withoutAnAssignmentTheClientKeepsItsCurrentOne() {
         assertThat(TestClient.text(ask("a", "orders", "AVG"))).isEqualTo("{}");
         join("a", "orders");
         assertThat(TestClient.text(ask("a", "nowhere", "AVG"))).isEqualTo("{}");

@@ -46,7 +46,7 @@ class ClientsTest {
     }
 
     @Test
-    void membersAreToldOfOneThatComesAndOneThatGoes() {
+    void membersAreNotifiedOfJoinsAndLeaves() {
         client.ask(RequestCode.HEART_BEAT, Map.of(), heartbeat("me", "billing", "orders"));
         client.awaitRequest(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED);
         int before = client.receivedCount();
@@ -65,7 +65,7 @@ class ClientsTest {
 
     /** A node that is being stopped may lose the lead meanwhile. */
     @Test
-    void aClosedServerMayBeToldToHangUp(@TempDir Path folder) {
+    void disconnectingTheClientsOfAClosedServerDoesNotThrow(@TempDir Path folder) {
         var closed = new BrokerFixture(folder);
         closed.close();
 
@@ -105,7 +105,7 @@ class ClientsTest {
     }
 
     @Test
-    void aBodyThatIsNoJsonIsRefusedAndTheConnectionStays() {
+    void aNonJsonBodyIsRejectedWithoutClosingTheConnection() {
         RemotingFrame answer = client.ask(RequestCode.HEART_BEAT, Map.of(), "{\"clientID\":");
 
         assertThat(answer.code()).isEqualTo(ResponseCode.SYSTEM_ERROR);
@@ -127,7 +127,7 @@ class ClientsTest {
     }
 
     @Test
-    void aGroupWithoutAnOffsetIsToldSoWhereItAsksForThat() {
+    void aMissingCommittedOffsetIsReportedOnRequest() {
         BrokerFixture.send(client, "orders", 0, "a", Map.of());
         Map<String, Object> queue =
                 Map.of("consumerGroup", "billing", "topic", "orders", "queueId", 0, "setZeroIfNotFound", false);

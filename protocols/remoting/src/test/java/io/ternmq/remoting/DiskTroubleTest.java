@@ -105,7 +105,7 @@ class DiskTroubleTest {
     }
 
     @Test
-    void nothingButADamagedRecordIsPassedByAPull() throws IOException {
+    void aPullSkipsOnlyCorruptRecords() throws IOException {
         send("only body");
         damage("only body");
 

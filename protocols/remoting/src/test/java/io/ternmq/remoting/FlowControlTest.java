@@ -139,7 +139,7 @@ class FlowControlTest {
     }
 
     @Test
-    void aRateThatIsNoNumberIsRefusedByName() {
+    void aNonNumericRateIsRejectedByName() {
         RemotingFrame refused = client.ask(
                 RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of(), group("limit.bytes-per-second", "fast"));
 

@@ -94,7 +94,7 @@ class PopLaneTest {
     }
 
     @Test
-    void aClientIsToldOfItsOwnLanesMessagesOnly() {
+    void aClientIsNotifiedOnlyOfMessagesInItsLane() {
         send("m0", Map.of());
         base.take("orders");
         blue.take(blueFields());

@@ -66,7 +66,7 @@ class PopTest {
     private static final char RETRY_MARK = '1';
 
     @Test
-    void aBulkRequestGetsMoreMessagesAndIsToldOfRetriesInsteadOfOffsets() {
+    void aBulkResponseHasMoreMessagesAndReportsRetriesInsteadOfOffsets() {
         for (int i = 0; i < 600; i++) {
             send(0, "m");
         }
@@ -576,7 +576,7 @@ class PopTest {
     }
 
     @Test
-    void oneRequestTakesABoundedNumber() {
+    void messagesPerRequestAreLimited() {
         for (int i = 0; i < 300; i++) {
             send(0, "m" + i);
         }

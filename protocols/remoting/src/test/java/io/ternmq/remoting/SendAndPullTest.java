@@ -344,7 +344,7 @@ class SendAndPullTest {
     }
 
     @Test
-    void aPullWithoutASubscriptionIsToldSo() {
+    void aPullWithoutASubscriptionIsRejected() {
         BrokerFixture.send(client, "orders", 0, "a", Map.of());
         Map<String, Object> fields = BrokerFixture.pullFields("g", "orders", 0, 0);
         fields.put("sysFlag", 0);

@@ -65,7 +65,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void oneReadLooksAtManyMessagesAndThenSaysHowFarItCame() {
+    void aReadScansManyMessagesAndReturnsTheNextOffset() {
         for (int i = 0; i < 3; i++) {
             Map<String, Object> fields = BrokerFixture.sendFields("orders", 0, Map.of());
             fields.put("m", true);
@@ -121,7 +121,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void aPullWithABadExpressionIsToldWhy() {
+    void aPullWithAnInvalidExpressionIsRejectedWithTheReason() {
         send("m", 1);
 
         RemotingFrame bad = client.ask(RequestCode.PULL_MESSAGE, pull("price >", 0));
@@ -203,7 +203,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void aPullAheadOfAGroupThatItsClientIsNoMemberOfIsRefused() {
+    void aPullAheadOfAGroupIsRejectedForANonMember() {
         send("m", 1);
         broker.connect().ask(RequestCode.HEART_BEAT, Map.of(), heartbeat("price > 5", 1));
         Map<String, Object> fields = pull("", 0);
@@ -214,7 +214,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void aHeartbeatWithABadExpressionIsTakenAndItsPullsAreToldWhy() {
+    void aHeartbeatWithAnInvalidExpressionIsAcceptedAndItsPullsAreRejected() {
         send("m", 1);
         assertThat(client.ask(RequestCode.HEART_BEAT, Map.of(), heartbeat("price LIKE 'x'", 1))
                         .code())

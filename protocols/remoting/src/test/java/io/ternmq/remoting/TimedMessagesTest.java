@@ -86,7 +86,7 @@ class TimedMessagesTest {
     }
 
     @Test
-    void aTimeThatCannotBeIsRefusedWithThePropertyItsValueAndWhatWasExpected() {
+    void anInvalidTimeIsRejectedWithPropertyValueAndExpectation() {
         RemotingFrame far = send("far", Map.of("TIMER_DELAY_SEC", "999999999"));
         assertThat(far.code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         assertThat(far.remark()).contains("TIMER_DELAY_SEC", "999999999", "ten years");

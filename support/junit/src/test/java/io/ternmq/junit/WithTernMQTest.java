@@ -76,7 +76,7 @@ class WithTernMQTest {
 
     /** The handler tells the test before it fails: without waiting for that, most retries would be counted from the turned time. */
     @Test
-    void theClockIsTurnedBehindWhatHandlersHaveBegun(TernMQ mq, TestClock clock) throws Exception {
+    void theClockAdvancesAfterRunningHandlers(TernMQ mq, TestClock clock) throws Exception {
         BlockingQueue<Integer> attempts = new LinkedBlockingQueue<>();
         mq.consumer("flaky")
                 .on("orders", message -> {

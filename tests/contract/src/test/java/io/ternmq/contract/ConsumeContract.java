@@ -296,7 +296,7 @@ abstract class ConsumeContract {
     }
 
     @Test
-    void closingTellsWhetherHandlersHaveEnded() throws InterruptedException {
+    void closeReturnsWhetherHandlersHaveFinished() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         Subscription member = mq.consumer(group)
@@ -375,7 +375,7 @@ abstract class ConsumeContract {
     }
 
     @Test
-    void leaseConsumerIsToldOfMembersAndHasNoPartitions() {
+    void leaseConsumerIsNotifiedOfMembersAndHasNoPartitions() {
         List<List<String>> told = new CopyOnWriteArrayList<>();
         List<Partition> assigned = new CopyOnWriteArrayList<>();
         mq.consumer(group)
@@ -391,7 +391,7 @@ abstract class ConsumeContract {
     }
 
     @Test
-    void aBroadcastMemberTellsItsOwnLag() {
+    void aBroadcastMemberReportsItsOwnLag() {
         mq.admin().putTopic(topic, 2);
         for (int i = 0; i < 5; i++) {
             mq.send(Message.to(topic).body("old"));

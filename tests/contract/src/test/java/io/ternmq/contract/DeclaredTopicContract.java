@@ -102,7 +102,7 @@ abstract class DeclaredTopicContract extends TopicContract {
     }
 
     @Test
-    void idsOfTheMaximumLengthAreKeptAndToldApart() {
+    void idsOfTheMaximumLengthAreKeptAndDistinguished() {
         mq.admin().putTopic(topic, 4, Map.of("deduplication.window", "10m"));
         List<String> ids = Stream.of("a", "A", "a")
                 .map(end -> "x".repeat(Message.ID_CHARS_MAX - 1) + end)

@@ -526,7 +526,7 @@ abstract class MessagingContract {
     }
 
     @Test
-    void aReaderGoesWhereItIsTold() {
+    void aReaderSeeksToTheGivenPosition() {
         mq.admin().putTopic(topic, 1);
         for (int i = 0; i < 10; i++) {
             mq.send(Message.to(topic).body("m" + i));

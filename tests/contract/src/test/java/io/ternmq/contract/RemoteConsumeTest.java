@@ -102,7 +102,7 @@ class RemoteConsumeTest extends ConsumeContract {
     }
 
     @Test
-    void leaseConsumersAreToldOfMembershipChanges() {
+    void leaseConsumersAreNotifiedOfMembershipChanges() {
         List<List<String>> told = new CopyOnWriteArrayList<>();
         mq.consumer(group)
                 .on(topic, message -> {})

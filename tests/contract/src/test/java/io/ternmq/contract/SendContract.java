@@ -183,7 +183,7 @@ abstract class SendContract {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void interceptorIsToldOfASuccessfulSend(Kind kind) {
+    void interceptorIsNotifiedOfASuccessfulSend(Kind kind) {
         mq.consumer(group).answer(topic, request -> "answer").start();
         kind.send(mq, Message.to(topic).body("x"));
 
@@ -197,7 +197,7 @@ abstract class SendContract {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void interceptorIsToldThatALaterInterceptorFailed(Kind kind) {
+    void interceptorIsNotifiedThatALaterInterceptorFailed(Kind kind) {
         inner.throwing = true;
         assertThat(thrownBy(() -> kind.send(mq, Message.to(topic).body("x"))))
                 .isInstanceOf(IllegalStateException.class)
@@ -210,7 +210,7 @@ abstract class SendContract {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void interceptorIsToldOfABodyConversionFailure(Kind kind) {
+    void interceptorIsNotifiedOfABodyConversionFailure(Kind kind) {
         assertThat(thrownBy(() -> kind.send(mq, Message.to(topic).body(new Object()))))
                 .isInstanceOf(BodyConversionException.class);
         for (RecordingInterceptor each : List.of(noting, inner)) {

@@ -26,7 +26,7 @@ class ClusterFoundingTest {
     private Path folder;
 
     @Test
-    void bothSayWhatIsDifferent() throws Exception {
+    void bothReportTheDifferences() throws Exception {
         List<Integer> ports = NodePorts.find(2);
         String nodes = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1);
         CompletableFuture<Throwable> three = start("three", ports.get(0), nodes, 3);

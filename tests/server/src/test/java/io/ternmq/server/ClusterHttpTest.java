@@ -103,7 +103,7 @@ class ClusterHttpTest {
     }
 
     @Test
-    void aTopicIsWhatAllShardsHaveOfIt() throws Exception {
+    void aTopicCombinesItsPartsFromAllShards() throws Exception {
         sendToEach("orders", 3);
         JsonNode topic = get(0, "/api/v1/topics/orders");
         assertThat(topic.get("messages").intValue()).isEqualTo(9);

@@ -57,7 +57,7 @@ class HttpAdministrationTest {
     }
 
     @Test
-    void putResumesAScheduleOnlyIfTheBodySaysSo() throws IOException, InterruptedException {
+    void putResumesAScheduleOnlyOnRequest() throws IOException, InterruptedException {
         String path = "/api/v1/schedules/nightly";
         String fields = "\"cron\": \"0 3 * * *\", \"form\": \"unix\", \"topic\": \"orders\", \"body\": \"x\"";
         try (var fixture = ServerFixture.start(folder)) {

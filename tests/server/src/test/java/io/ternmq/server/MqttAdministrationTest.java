@@ -232,7 +232,7 @@ final class MqttAdministrationTest {
     }
 
     @Test
-    void aServerWithoutMqttSaysSo() throws Exception {
+    void aServerWithoutMqttReportsItAsUnsupported() throws Exception {
         start(1, "mqtt.enabled=false");
         assertThat(api.send("GET", "mqtt/sessions", "").body()).contains("mqtt.enabled");
         assertThat(api.send("GET", "/mqtt", "").statusCode()).isEqualTo(404);

@@ -249,7 +249,7 @@ final class MqttWebSocketTest {
     }
 
     @Test
-    void aDeviceThatDialsAnUnlistedNameIsToldTheSetting() throws IOException {
+    void anUnlistedHostNameIsRejectedWithTheSettingToChange() throws IOException {
         try (var device = new MqttOverWebSocket(singlePort(), "Origin: http://broker:80", "Host: broker:80")) {
             assertThat(device.response).startsWith("HTTP/1.1 403");
             assertThat(device.problem()).contains("http.host-names");

@@ -75,7 +75,7 @@ class UserFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"jdbc:postgresql://db/shop?password=hidden", "JDBC:mysql://db/hidden", "tern://hidden:9876"})
-    void aUrlIsNoDataDirectoryAndIsNotEchoed(String url) {
+    void aUrlAsDataDirectoryIsRejectedWithoutBeingEchoed(String url) {
         assertThatThrownBy(() -> new SettingsReader().value(ServerSetting.DATA_DIR, url, "--data"))
                 .isInstanceOf(SettingException.class)
                 .hasMessageContaining("expected: the path of a directory")

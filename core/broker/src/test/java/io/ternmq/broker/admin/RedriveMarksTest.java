@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedriveMarksTest {
 
     @Test
-    void oneAfterTheOtherMovesTheFloorAndLeavesTheLastAsItsWitness() {
+    void consecutiveRedrivesAdvanceTheFloorAndKeepOnlyTheLastMark() {
         RedriveMarks marks = RedriveMarks.parse("4|3:300|");
         marks.markRedriven(4, 400);
         marks.markRedriven(5, 500);
@@ -64,7 +64,7 @@ class RedriveMarksTest {
     }
 
     @Test
-    void onlySoManyMayBeChosenAhead() {
+    void marksAboveTheFloorAreLimited() {
         RedriveMarks marks = RedriveMarks.parse("");
         for (int offset = 1; offset <= RedriveMarks.AHEAD_MAX; offset++) {
             assertThat(marks.hasCapacity()).isTrue();

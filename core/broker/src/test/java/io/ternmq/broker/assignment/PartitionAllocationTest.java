@@ -48,7 +48,7 @@ class PartitionAllocationTest {
     }
 
     @Test
-    void itIsKnownByItsName() {
+    void anAllocationIsFoundByName() {
         assertThat(PartitionAllocation.of("AVG")).isEqualTo(PartitionAllocation.AVERAGE);
         assertThat(PartitionAllocation.of("AVG_BY_CIRCLE")).isEqualTo(PartitionAllocation.CIRCLE);
         assertThat(PartitionAllocation.of("CONSISTENT_HASH")).isNull();

@@ -35,7 +35,7 @@ class PageCacheTest {
     }
 
     @Test
-    void doesNotCountOnWhatWasThereBefore() {
+    void dataFromBeforeTheStartIsNotAssumedCached() {
         try (var readers = new ReaderPool()) {
             PageCache cache = new PageCache(end::get, readers, this::memory);
 

@@ -20,7 +20,7 @@ class MembershipTest {
     private final Membership membership = new Membership(clock);
 
     @Test
-    void everyMemberIsToldOfOneThatComes() {
+    void everyMemberIsNotifiedOfAJoin() {
         Fake first = new Fake("a");
         Fake second = new Fake("b");
 
@@ -153,7 +153,7 @@ class MembershipTest {
     }
 
     @Test
-    void aGroupThatDoesNotWantToHearIsNotTold() {
+    void aGroupWithNotificationsDisabledIsNotNotified() {
         Fake first = new Fake("a");
         ConsumerJoin join = new ConsumerJoin("quiet", ConsumerKind.DEFAULT, List.of(), false, 0, false);
 
@@ -183,7 +183,7 @@ class MembershipTest {
     }
 
     @Test
-    void aConnectionIsInSoManyGroupsAtMostAndMayLeaveSomeForOthers() {
+    void groupsPerConnectionAreLimitedAndLeavingFreesCapacity() {
         Fake client = new Fake("a");
         join(client, "g1", "orders");
         for (int i = 1; i < Membership.GROUPS_PER_CONNECTION_MAX; i++) {
@@ -211,7 +211,7 @@ class MembershipTest {
     }
 
     @Test
-    void subscriptionsTakeSoMuchMemoryAtMostOfEachConnectionAndOfAll() {
+    void subscriptionMemoryIsLimitedPerConnectionAndInTotal() {
         TopicSubscription large = TopicSubscription.parse("orders", TopicSubscription.TYPE_TAG, "t".repeat(4_000), 1);
         Membership small = new Membership(clock, QueueLocks.EXPIRY_MS, new MemberMemory(20_000, 50_000));
 

@@ -15,7 +15,7 @@ class LoopRepliesTest {
 
     @ParameterizedTest
     @ValueSource(classes = {IllegalStateException.class, LinkageError.class})
-    void aCompletionThatFailsIsToldSoAndTakesNoOtherWithIt(Class<? extends Throwable> kind) {
+    void aFailingCompletionIsNotifiedAndDoesNotAffectOthers(Class<? extends Throwable> kind) {
         replies.add(new Completion() {
             @Override
             public void finish() {

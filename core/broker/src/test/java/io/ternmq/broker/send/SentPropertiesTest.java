@@ -30,7 +30,7 @@ class SentPropertiesTest {
     }
 
     @Test
-    void oneMessageLeavesNothingToTheNext() {
+    void propertiesDoNotLeakIntoTheNextMessage() {
         scan(Map.of(
                 "UNIQ_KEY",
                 "u1",

@@ -119,7 +119,7 @@ class ThrottleTest {
     }
 
     @Test
-    void aLimitThatIsNoNumberIsNamed() {
+    void aNonNumericLimitIsNamed() {
         for (String wrong : new String[] {"0", "-1", "fast", ""}) {
             assertThatThrownBy(() -> GroupRates.of(group(Map.of(GroupRates.BYTES, wrong))))
                     .isInstanceOf(IllegalArgumentException.class)

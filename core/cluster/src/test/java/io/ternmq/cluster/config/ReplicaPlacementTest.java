@@ -49,7 +49,7 @@ class ReplicaPlacementTest {
     }
 
     @Test
-    void whoLeadsIsPassedOnWhereNoNodeCouldTakeOverDirectly() {
+    void leadersAreBalancedThroughAChainOfTransfers() {
         NodeAddress a = nodes(4).get(0);
         NodeAddress b = nodes(4).get(1);
         NodeAddress c = nodes(4).get(2);
@@ -59,7 +59,7 @@ class ReplicaPlacementTest {
     }
 
     @Test
-    void anybodyWhoHasAShardMayLeadItInTheEnd() {
+    void everyReplicaIsALeaderCandidate() {
         ReplicaPlacement replicaPlacement = ReplicaPlacement.spread(nodes(5), 3, 3);
         for (int shard = 0; shard < 3; shard++) {
             assertThat(replicaPlacement.preferredLeaders(shard))

@@ -16,13 +16,13 @@ class ClockMonitorTest {
     }
 
     @Test
-    void oneOtherThatIsWrongSaysNothing() {
+    void oneSkewedPeerDoesNotCountAsLocalSkew() {
         assertThat(ClockMonitor.skewMs(0, FIVE_MINUTES_MS, 20)).isZero();
         assertThat(ClockMonitor.skewMs(0, -FIVE_MINUTES_MS, -20, 5)).isZero();
     }
 
     @Test
-    void ofTwoClocksNobodyKnowsWhichIsWrong() {
+    void twoClocksAreTooFewToDetectSkew() {
         assertThat(ClockMonitor.skewMs(0, FIVE_MINUTES_MS)).isZero();
     }
 

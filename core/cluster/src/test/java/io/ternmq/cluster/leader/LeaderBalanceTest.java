@@ -64,7 +64,7 @@ class LeaderBalanceTest {
     }
 
     @Test
-    void whoShouldLeadGoesOnLeading() {
+    void thePreferredLeaderKeepsLeadership() {
         LeaderBalance balance = new LeaderBalance(
                 new ShardSpec(0, layout(3), KEPT_UP_MS), () -> false, () -> ReplicaPlacement.UNKNOWN, A, 1_000, clock);
         assertThat(balance.successor(followers(0, 0))).isNull();

@@ -74,7 +74,7 @@ class UpgradeTakeoverTest {
     @ParameterizedTest
     @CsvSource({"OLDER_VERSION, b:10911 runs an earlier version", ", b:10911 does not respond", "STARTING,", "STARTED,"
     })
-    void aReplicaIsUpgradedOnlyIfItSaysSo(@Nullable Phase second, @Nullable String problem) {
+    void aReplicaCountsAsUpgradedOnlyAfterItConfirms(@Nullable Phase second, @Nullable String problem) {
         var replicas = List.of(
                 NodeMembership.peer("a", NodeAddress.parse("a:10911")),
                 NodeMembership.peer("b", NodeAddress.parse("b:10911")));

@@ -12,7 +12,7 @@ class BootstrapConfigTest {
     private static final List<String> NODES = List.of("10.0.0.1:10911", "10.0.0.2:10911", "10.0.0.3:10911");
 
     @Test
-    void whatANodeTellsIsWhatItWasTold() {
+    void roundTripsThroughItsText() {
         for (int replicas : new int[] {ClusterLayout.EVERY_NODE, 3}) {
             BootstrapConfig terms = terms(2, replicas);
             assertThat(BootstrapConfig.parse(terms.text())).isEqualTo(terms);

@@ -21,7 +21,7 @@ class CatalogImageTest {
     private final Catalog copy = new Catalog();
 
     @Test
-    void theCopyIsWhatTheOriginalIsAfterAnyChanges() {
+    void theCopyEqualsTheOriginalAfterAnyChanges() {
         for (int seed = 0; seed < SEEDS; seed++) {
             var random = new Random(seed);
             for (int step = 0; step < STEPS; step++) {
@@ -35,7 +35,7 @@ class CatalogImageTest {
     }
 
     @Test
-    void whatIsTheSameIsNoChange() {
+    void anIdenticalImageDoesNotChangeTheVersion() {
         original.publishTopic("orders", topic("orders", 4));
         original.publishGroup("billing", GroupConfig.of("billing"));
         CatalogImage.apply(CatalogImage.of(original).encode(), copy);

@@ -223,7 +223,7 @@ class LeaderProxyTest {
     }
 
     @Test
-    void aReservedPortIsNobodyElsesAndRefusesClients() throws IOException {
+    void aReservedPortCannotBeBoundAndRefusesClients() throws IOException {
         leaderProxy.reserve();
         assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
         try (var other = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get)) {

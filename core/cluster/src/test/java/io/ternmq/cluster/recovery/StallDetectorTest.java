@@ -42,7 +42,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void whatHappenedWhileNobodyLookedIsNoStall() {
+    void aGapBetweenChecksIsNotAStall() {
         assertThat(isStalled(0)).isFalse();
         clock.advance(10 * STALLED_MS);
         assertThat(isStalled(0)).isFalse();

@@ -55,7 +55,7 @@ class RaftSegmentCheckTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000_000})
-    void aTailThatIsTornAnywhereIsNoCorruption(long firstIndex) throws IOException {
+    void aTornTailIsNotCorruption(long firstIndex) throws IOException {
         byte[] whole = segment(firstIndex);
         for (int length = 0; length <= whole.length; length++) {
             byte[] torn = Arrays.copyOf(whole, length);

@@ -77,7 +77,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void tellsHashesApartThatSortAlike() throws IOException {
+    void distinguishesHashesWithTheSameSortOrder() throws IOException {
         append(1, KEY + 1);
         append(2, KEY);
         append(3, KEY + 2);
@@ -232,7 +232,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void saysSoWhenARunIsMissingOrDamaged() throws IOException {
+    void reportsAMissingOrCorruptRun() throws IOException {
         appendOthers(1, 1_000);
         index.seal();
         SliceOutput slice = new SliceOutput();

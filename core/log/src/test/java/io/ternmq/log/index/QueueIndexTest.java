@@ -133,7 +133,7 @@ class QueueIndexTest {
     }
 
     @Test
-    void refusesWhatCannotFollow() {
+    void rejectsInvalidAppends() {
         append(QUEUE, 10);
         assertThatThrownBy(() -> index.append(QUEUE, 899, 10, 0, 0))
                 .isInstanceOf(IndexMismatchException.class)
@@ -257,7 +257,7 @@ class QueueIndexTest {
     }
 
     @Test
-    void saysSoWhenABlockFileIsMissingOrCutOrOfAnotherQueue() throws IOException {
+    void reportsAMissingTruncatedOrForeignBlockFile() throws IOException {
         append(QUEUE, 20);
         List<SliceOutput> slices = IndexFixture.checkpoint(index, 40_000);
         index.close();

@@ -427,7 +427,7 @@ class NodeAdminTest {
     }
 
     @Test
-    void ofTwoConcurrentCreationsOfATopicOneIsRejected() throws IOException {
+    void onlyOneConcurrentTopicCreationSucceeds() throws IOException {
         start(1, false);
         for (int round = 0; round < 50; round++) {
             String name = "raced" + round;

@@ -270,7 +270,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void oneMatcherLooksAtOneMessageAfterTheOther() {
+    void aMatcherIsReusableAcrossMessages() {
         RecordMatcher matcher = SqlFilter.compile("a = 1 AND b IS NULL").matcher();
         UnsafeBuffer first = properties(Map.of("a", "1", "b", "2"));
         UnsafeBuffer second = properties(Map.of("a", "1"));
@@ -281,7 +281,7 @@ class SqlFilterTest {
     }
 
     @Test
-    void ofTwoPropertiesWithOneNameTheLaterCounts() {
+    void theLastDuplicatePropertyWins() {
         byte[] bytes = "a\u00011\u0002a\u00012\u0002".getBytes(StandardCharsets.UTF_8);
 
         assertThat(SqlFilter.compile("a = 2").matcher().matchesProperties(new UnsafeBuffer(bytes), 0, bytes.length))

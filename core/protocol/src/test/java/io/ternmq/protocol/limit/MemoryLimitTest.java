@@ -19,7 +19,7 @@ class MemoryLimitTest {
     }
 
     @Test
-    void oneLargeAnswerMayGoBeyondTheShareButNotBeyondTheWhole() {
+    void aLargeResponseMayExceedItsShareButNotTheTotalLimit() {
         MemoryLimit.Share share = limit.newShare();
 
         assertThat(share.tryHold(101)).isFalse();
@@ -44,7 +44,7 @@ class MemoryLimitTest {
 
     /** 45 clients that read nothing had everybody else answered 'busy' for half a minute. */
     @Test
-    void howeverManyTakeNothingWhoDoesIsGivenSomething() {
+    void slowClientsCannotStarveANewOne() {
         MemoryLimit all = new MemoryLimit(24 << 20, 6 << 20);
         for (int i = 0; i < 200; i++) {
             MemoryLimit.Share slow = all.newShare();

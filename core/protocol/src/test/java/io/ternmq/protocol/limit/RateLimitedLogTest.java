@@ -17,7 +17,7 @@ class RateLimitedLogTest {
     private final RateLimitedLog log = new RateLimitedLog(new SubstituteLogger("log", logged, false), clock);
 
     @Test
-    void oneLineATopicAndPeriodThenACountOfTheRest() {
+    void logsOneLinePerTopicAndPeriodAndCountsTheRest() {
         log.warn("garbage", "first");
         log.warn("garbage", "second");
         log.warn("busy", "other");

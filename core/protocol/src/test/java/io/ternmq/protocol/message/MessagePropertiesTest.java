@@ -38,7 +38,7 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void ofTwoWithOneNameTheLaterCounts() {
+    void theLastDuplicatePropertyWins() {
         assertThat(parse("a\u00011\u0002a\u00012\u0002")).isEqualTo(Map.of("a", "2"));
         assertThat(find("a\u00011\u0002a\u00012\u0002", "a")).isEqualTo("2");
     }

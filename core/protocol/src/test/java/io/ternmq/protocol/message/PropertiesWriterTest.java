@@ -26,7 +26,7 @@ class PropertiesWriterTest {
     }
 
     @Test
-    void tellsWhereAValueBeginsAndTakesLongOnes() {
+    void reportsValuePositionsAndAcceptsLongValues() {
         String value = "é".repeat(10_000);
         int index = writer.clear().put("first", "x");
         assertThat(index).isEqualTo("first".length() + 1);

@@ -62,7 +62,7 @@ class HeaderReadersTest {
     }
 
     @Test
-    void ofTwoFieldsWithOneNameTheLaterCounts() {
+    void theLastDuplicateFieldWins() {
         RemotingFrame frame = FrameFixture.decode(FrameFixture.json("{\"extFields\":{\"a\":\"1\",\"a\":\"2\"}}"));
         assertThat(frame.get("a")).isEqualTo("2");
     }

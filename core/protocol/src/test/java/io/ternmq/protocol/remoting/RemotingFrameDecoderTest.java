@@ -76,7 +76,7 @@ class RemotingFrameDecoderTest {
     }
 
     @Test
-    void aPartOfAFrameIsNoFrame() {
+    void aPartialFrameIsNotDecoded() {
         byte[] bytes = FrameFixture.json("{\"code\":1}");
         for (int length = 0; length < bytes.length; length++) {
             EmbeddedChannel channel = FrameFixture.channel();

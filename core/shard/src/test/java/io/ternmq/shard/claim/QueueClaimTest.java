@@ -33,7 +33,7 @@ class QueueClaimTest {
     }
 
     @Test
-    void itIsFreeOnceItsMemberHasLeft() {
+    void aClaimIsReleasedWhenItsMemberLeaves() {
         claim.assign(one, 0);
         claims.memberLeft("billing", other, 1);
         assertThat(claim.lease(1)).isFalse();

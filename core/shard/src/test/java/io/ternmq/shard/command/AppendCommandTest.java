@@ -49,7 +49,7 @@ class AppendCommandTest {
     }
 
     @Test
-    void asksForRoomForAllThatIsStored() {
+    void reservesSpaceForAllStoredData() {
         EncodedMessage first = message("tea");
         EncodedMessage second = message("cup");
         new Sent(PLAIN, first, second).decide(fullDisk());

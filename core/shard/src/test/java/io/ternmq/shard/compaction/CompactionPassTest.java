@@ -163,7 +163,7 @@ class CompactionPassTest {
     }
 
     @Test
-    void saysNoWhileMostOfWhatWouldBeFreedIsLive() {
+    void declinesWhileMostOfTheSpaceIsLive() {
         for (int key = 0; key < 100; key++) {
             append(COMPACTED, "key" + key, 500);
         }

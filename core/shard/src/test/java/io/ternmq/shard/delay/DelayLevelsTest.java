@@ -50,7 +50,7 @@ class DelayLevelsTest {
     }
 
     @Test
-    void noDelayIsNoLevel() {
+    void zeroDelayHasNoLevel() {
         assertThat(DelayRule.level(null)).isZero();
         assertThat(DelayLevels.levelOf(1_001)).isZero();
     }

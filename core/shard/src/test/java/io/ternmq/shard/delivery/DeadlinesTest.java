@@ -86,7 +86,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void onePollDoesAThousandAtMost() {
+    void aPollHandlesAtMostAThousandDeadlines() {
         int[] count = {0};
         for (int i = 0; i < 2_500; i++) {
             deadlines.schedule(nowMs -> count[0]++, 1_000);

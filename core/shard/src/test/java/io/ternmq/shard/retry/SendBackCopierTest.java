@@ -50,7 +50,7 @@ class SendBackCopierTest {
     }
 
     @Test
-    void oneWithoutRoomForNotesComesBackAtOnceAndIsDeadInTheEnd() {
+    void aMessageWithFullPropertiesIsRetriedAtOnceAndFinallyDeadLettered() {
         Map<String, String> full = Map.of("baggage", "x".repeat(MessageRecordLayout.PROPERTIES_BYTES_MAX - 10));
 
         SendBackCopier.Copy again = sendBackCopier.copy(record(0, full), group, LEFT_TO_THE_BROKER, NOW_MS);
@@ -74,7 +74,7 @@ class SendBackCopierTest {
     }
 
     @Test
-    void aDelayThatIsNoLevelIsWaitedForByATimer() {
+    void aDelayWithoutALevelUsesATimer() {
         assertThat(RetryPolicy.DELAY_MS_MAX).isEqualTo(TimerRule.DELAY_MS_MAX);
         SendBackCopier.Copy copy = sendBackCopier.copy(
                 record(0, Map.of("UNIQ_KEY", "ID", "DELAY", "3")),

@@ -183,7 +183,7 @@ class PopClientTest {
     }
 
     @Test
-    void noMoreThanRocketMqAllowsIsAskedForUntilTheServerHasSaidThatItIsAnother() {
+    void rocketMqsBatchLimitAppliesUntilTheServerIdentifiesAsTernMq() {
         List<Asked> takes = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
         assertThat(takes).first().satisfies(take -> assertThat(take.fields()).containsEntry("maxMsgNums", "32"));
         assertThat(takes).last().satisfies(take -> assertThat(take.fields()).containsEntry("maxMsgNums", "200"));

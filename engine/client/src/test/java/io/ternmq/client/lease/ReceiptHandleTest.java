@@ -38,7 +38,7 @@ class ReceiptHandleTest {
     }
 
     @Test
-    void aTextThatIsNoHandleIsRefused() {
+    void aMalformedHandleIsRejected() {
         assertThat(ReceiptHandle.parse("1 2 3")).isNull();
     }
 

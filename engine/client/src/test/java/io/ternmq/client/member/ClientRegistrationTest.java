@@ -145,7 +145,7 @@ class ClientRegistrationTest {
     }
 
     @Test
-    void aBrokerThatRoutesNameNoMoreIsToldNothingMore() {
+    void aBrokerThatLeftAllRoutesIsForgotten() {
         server.behave(LocalBroker.routes(
                 Map.of("a", new HostPort("127.0.0.1", 1), "b", server.address()), asked -> Answer.ok(Map.of())));
         assertThat(routeCache.route("orders").join().brokers()).hasSize(2);

@@ -31,7 +31,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void oneExceptionDoesNotEndIt() {
+    void heartbeatsContinueAfterAnException() {
         Heartbeat heartbeat = new Heartbeat(INTERVAL, timer, () -> true, () -> {
             if (beats.incrementAndGet() == 1) {
                 throw new IllegalStateException("once");

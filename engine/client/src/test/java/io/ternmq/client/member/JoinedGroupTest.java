@@ -31,7 +31,7 @@ class JoinedGroupTest {
     }
 
     @Test
-    void aLaneHasNobodyForTheTopicsThatNoOtherMemberConsumesInIt() {
+    void aLeavingMemberReportsTheTopicsThatOnlyItConsumedInItsLane() {
         JoinedGroup.Joined leaving = member(Optional.of("blue"), "orders", "refunds");
         group.add(leaving);
         group.add(member("orders", "refunds"));

@@ -176,7 +176,7 @@ class RouteCacheTest {
     }
 
     @Test
-    void theProxyNameOfAShardIsNoPartition() {
+    void theProxyNameOfAShardIsNotAPartition() {
         String body = """
                 {"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911"},"brokerName":"a"},
                   {"brokerAddrs":{"0":"10.0.0.2:10911"},"brokerName":"a-2"},

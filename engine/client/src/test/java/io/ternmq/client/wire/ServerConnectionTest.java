@@ -248,7 +248,7 @@ class ServerConnectionTest {
     }
 
     @Test
-    void aRequestThatFailsOverItsAnswerIsToldSoAndTakesNoOtherWithIt() {
+    void aFailingResponseHandlerFailsOnlyItsOwnRequest() {
         ServerConnection serverConnection = connections.to(server.address());
         CompletableFuture<String> failure = new CompletableFuture<>();
         serverConnection.submit(new Stumbling(failure));

@@ -83,7 +83,7 @@ class DatabaseAdminTest {
 
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB", "MYSQL"})
-    void ofTwoProcessesThatCreateATopicOneIsRejected(DatabaseKind kind) {
+    void concurrentTopicCreationSucceedsInOnlyOneProcess(DatabaseKind kind) {
         open(kind, "race_", 1);
         try (TernMQ other = TernMQ.at(server.url()).set("prefix", "race_").open()) {
             for (int round = 0; round < 20; round++) {

@@ -23,7 +23,7 @@ class UnackedTextTest {
     }
 
     @Test
-    void nothingMeansThatAllBeforeIsDone() {
+    void emptyTextMeansAllEarlierOffsetsAreAcknowledged() {
         assertThat(UnackedText.read("", 7)).isEqualTo(new UnackedText(7, 0, List.of()));
     }
 

@@ -22,7 +22,7 @@ class OutageLogTest {
     private final OutageLog outageLog = new OutageLog(new SubstituteLogger("log", logged, false), "Reading orders");
 
     @Test
-    void tellsWhenItBeginsAndWhenItIsOver() {
+    void logsTheStartAndEndOfAnOutage() {
         outageLog.recovered();
         for (int attempt = 0; attempt < 3; attempt++) {
             outageLog.failed(new CompletionException(new UnavailableException("connection refused")), AGAIN);
@@ -38,7 +38,7 @@ class OutageLogTest {
     }
 
     @Test
-    void tellsOfAnotherReasonAndWhereAnUnexpectedOneCameFrom() {
+    void logsAChangedCauseAndTheStackTraceOfAnUnexpectedOne() {
         outageLog.failed(new UnavailableException("connection refused"), AGAIN);
         outageLog.failed(new InvalidRequestException("no such topic"), AGAIN);
         outageLog.failed(new IllegalStateException("a mistake"), AGAIN);

@@ -50,7 +50,7 @@ class PrefetchBudgetTest {
     }
 
     @Test
-    void howeverManyHandlersMayHaveTheirSpareIsBounded() {
+    void spareMessagesAreLimitedForAnyNumberOfHandlers() {
         assertThat(new PrefetchBudget(10_000, PrefetchBudget.ADAPTIVE_MAX, 0).available(0))
                 .isEqualTo(10_000 + PrefetchBudget.SPARE_MAX);
     }

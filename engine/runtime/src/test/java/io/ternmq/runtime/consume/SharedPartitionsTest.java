@@ -226,7 +226,7 @@ class SharedPartitionsTest {
     }
 
     @Test
-    void norDoesWhoHandlesOnAfterItHasLeft() {
+    void aHandlerThatFinishesAfterItsMemberLeftDoesNotCommit() {
         Subscription member = startWithOneThatTakesLong(List.of(FIRST));
         assertThat(member.close(Duration.ZERO)).isFalse();
         engine.committed.put(FIRST, 9000L);

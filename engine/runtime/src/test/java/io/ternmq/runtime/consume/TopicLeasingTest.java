@@ -239,7 +239,7 @@ class TopicLeasingTest {
     }
 
     @Test
-    void nothingIsAskedForWhileHandlersHaveEnough() {
+    void noLeaseIsRequestedWhileHandlersHaveEnoughMessages() {
         begin(false, threads::add);
         GroupMember.LeaseRequest unused = member.asked.remove();
         member.give(32);

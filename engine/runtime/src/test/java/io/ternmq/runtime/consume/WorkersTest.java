@@ -42,7 +42,7 @@ class WorkersTest {
     }
 
     @Test
-    void onePieceWakesOneWorkerAndSeveralWakeTheNextOnlyWhenItComes() {
+    void workersAreStartedOneAtATime() {
         Workers<Integer> workers = workers(threads::add, 4, done::add);
         workers.add(List.of(1));
         assertThat(threads).hasSize(1);
@@ -161,7 +161,7 @@ class WorkersTest {
     }
 
     @Test
-    void aTurnOfSlowPiecesEndsEarlier() {
+    void aTurnOfSlowItemsEndsEarlier() {
         Workers<Integer> workers = workers(threads::add, 1, piece -> {
             done.add(piece);
             nowNs += Workers.TURN.toNanos() / 2;

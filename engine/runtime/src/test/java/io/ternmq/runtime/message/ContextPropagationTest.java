@@ -39,7 +39,7 @@ class ContextPropagationTest {
     }
 
     @Test
-    void nothingIsPassedOnThatIsTrueOfSomeOnly() {
+    void aContextThatDiffersWithinABatchIsNotPropagated() {
         contextPropagation.begin(List.of(message("v2", ONE), message("", OTHER)));
         Message heir = contextPropagation.propagate(SENT);
         assertThat(heir.lane()).isEmpty();

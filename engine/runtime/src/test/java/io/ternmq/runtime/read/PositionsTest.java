@@ -117,7 +117,7 @@ class PositionsTest {
     }
 
     @Test
-    void nothingIsKeptBeforeTheAnswerAndWhatFailedIsKeptNextTime() {
+    void aCommitWaitsForItsResponseAndAFailedOneIsRetried() {
         Positions positions = ofMember(StartAt.EARLIEST);
         committing = new CompletableFuture<>();
         positions.moved(FIRST, 7);
@@ -143,7 +143,7 @@ class PositionsTest {
     }
 
     @Test
-    void norDoesItWhenThePartitionHasComeBack() {
+    void aFailedCommitIsNotRetriedAfterThePartitionIsReassigned() {
         Positions positions = keepingFailedAfterItWent();
         committed.put(FIRST, END);
         assertThat(positions.startOffset(FIRST)).isCompletedWithValue(END);

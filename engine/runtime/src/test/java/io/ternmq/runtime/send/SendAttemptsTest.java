@@ -230,7 +230,7 @@ class SendAttemptsTest {
     }
 
     @Test
-    void aPartitionThatIsNoMoreIsLeftByWhatWasBoundToIt() {
+    void aSendBoundToARemovedPartitionMovesToAnother() {
         List<Partition> tried = new ArrayList<>();
         StandInEngine impatient = new StandInEngine() {
             @Override
@@ -340,7 +340,7 @@ class SendAttemptsTest {
     }
 
     @Test
-    void anInterruptedCallerIsToldWhatIsKnownAtOnce() {
+    void anInterruptedSendReportsItsKnownOutcomeAtOnce() {
         sendGate.close();
         SendAttempts<SendReceipt> late =
                 new SendAttempts<>(sendGate, plan, Message.to("orders"), partition -> new CompletableFuture<>());

@@ -122,7 +122,7 @@ class NotificationSenderTest {
     }
 
     @Test
-    void aGoodStatusWithABadCodeIsNoDelivery() {
+    void anErrorCodeInASuccessfulResponseFailsTheDelivery() {
         answer = "{\"errcode\":310000,\"errmsg\":\"sign not match\"}";
         assertThatThrownBy(() -> notificationSender.send(channel(ChannelKind.DINGTALK, "S", null), NOTICE))
                 .isInstanceOf(DeliveryException.class)

@@ -24,7 +24,7 @@ class TrustedProxiesTest {
                 "192.0.2.7, unknown | 10.0.0.1:4000",
                 "'' | 10.0.0.1:4000"
             })
-    void theClientIsTheLastAddressThatIsNoTrustedProxy(String header, String client) {
+    void theClientIsTheLastUntrustedAddress(String header, String client) {
         assertThat(TrustedProxies.parse("10.0.0.0/8, fd00::/8").client(PEER, List.of(header)))
                 .hasToString(client);
     }

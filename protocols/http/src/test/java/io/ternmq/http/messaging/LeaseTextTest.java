@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LeaseTextTest {
     @Test
-    void aLeaseSurvivesItsText() {
+    void aLeaseRoundTripsThroughItsText() {
         Random random = new Random(1);
         for (int i = 0; i < 1_000; i++) {
             LeaseId lease = new LeaseId(

@@ -15,7 +15,7 @@ class AttributeChangesTest {
     }
 
     @Test
-    void nothingChangesNothing() {
+    void anEmptyChangeKeepsAllAttributes() {
         assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(null)))
                 .isEqualTo(Map.of("a", "0"));
         assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(" ")))

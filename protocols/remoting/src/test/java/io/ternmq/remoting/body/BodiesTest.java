@@ -119,7 +119,7 @@ class BodiesTest {
     }
 
     @Test
-    void aTableIsCutOutOfWhatAMemberSaid() {
+    void aTableIsExtractedFromAMembersReport() {
         assertThat(NonStandardJson.tableOf("{\"messageQueueTable\":{{\"t\":\"a\\\"}{\"}:7},\"x\":{}}"))
                 .isEqualTo("{{\"t\":\"a\\\"}{\"}:7}");
         assertThat(NonStandardJson.tableOf("{}")).isEqualTo("{}");

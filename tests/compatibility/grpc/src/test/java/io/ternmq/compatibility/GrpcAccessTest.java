@@ -81,7 +81,7 @@ class GrpcAccessTest {
     }
 
     @Test
-    void othersAreToldWhyTheyAreRefused() {
+    void unauthorizedClientsAreRejectedWithTheReason() {
         assertThatThrownBy(() -> producer(configuration("shop", "another-secret"), "orders"))
                 .hasRootCauseInstanceOf(UnauthorizedException.class)
                 .rootCause()

@@ -172,7 +172,7 @@ class MqAdminTest {
     }
 
     @Test
-    void aTraceShowsWhoSentAMessageAndWhoConsumedIt() throws Exception {
+    void aTraceShowsProducerAndConsumer() throws Exception {
         String topic = mq.topic(1);
         var consumer = mq.newPushConsumer(newGroup(), topic);
         consumer.setEnableTrace(true);
@@ -223,7 +223,7 @@ class MqAdminTest {
     }
 
     @Test
-    void aGroupIsToldToTakeByLease() throws Exception {
+    void aGroupIsSwitchedToPopMode() throws Exception {
         String topic = mq.topic(2);
         String group = newGroup();
         assertThat(run("setConsumeMode", "-b", address, "-t", topic, "-g", group, "-m", "POP", "-q", "0"))
@@ -323,7 +323,7 @@ class MqAdminTest {
     }
 
     @Test
-    void usersAndTheirRightsAreManagedAndPasswordsNeverTold(@TempDir Path home) throws Exception {
+    void usersAndRightsAreManagedWithoutRevealingPasswords(@TempDir Path home) throws Exception {
         try (ServerProcess server = ServerProcess.start(Map.of("access", "required"))) {
             Properties kept = server.properties("admin.credentials");
             Files.createDirectories(home.resolve("conf"));

@@ -67,7 +67,7 @@ class AccessTest {
     }
 
     @Test
-    void othersAreToldWhyTheyAreRefused() throws Exception {
+    void unauthorizedClientsAreRejectedWithTheReason() throws Exception {
         assertRefused(signing("shop", "another-secret"), "orders", "the signature of user 'shop' is wrong");
         assertRefused(signing("nobody", "shops-secret"), "orders", "the signature of user 'nobody' is wrong");
         assertRefused(null, "orders", "no login");

@@ -47,7 +47,7 @@ class OffsetsTest {
     }
 
     @Test
-    void theEarliestMessagesTimeIsTold() throws Exception {
+    void theTimeOfTheEarliestMessageIsReturned() throws Exception {
         String topic = mq.topic(1);
         List<MessageExt> messages = sendAtDifferentTimes(mq, mq.producer(), topic, 2);
         assertThat(mq.admin().earliestMsgStoreTime(mq.onlyQueueOf(topic)))

@@ -51,7 +51,7 @@ class PullTest {
     }
 
     @Test
-    void aPullBehindTheEndIsToldTheRightOffset() throws Exception {
+    void aPullPastTheEndReturnsTheCorrectOffset() throws Exception {
         String topic = mq.topic(1);
         send(mq.producer(), topic, "m", 2);
         mq.messagesOf(topic, 2);

@@ -88,7 +88,7 @@ class PushConsumerTest {
     }
 
     @Test
-    void tagsWithTheSameHashAreToldApart() throws Exception {
+    void tagsWithTheSameHashAreDistinguished() throws Exception {
         assertThat("Aa".hashCode()).isEqualTo("BB".hashCode());
         String topic = mq.topic(1);
         var collected = new Collected();

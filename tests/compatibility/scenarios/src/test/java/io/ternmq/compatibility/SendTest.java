@@ -26,7 +26,7 @@ class SendTest {
     final RocketMqClients mq = new RocketMqClients();
 
     @Test
-    void aSendIsToldTheQueueAndTheOffsetOfItsMessage() throws Exception {
+    void aSendReturnsItsQueueAndOffset() throws Exception {
         String topic = mq.topic(1);
         List<SendResult> results = send(mq.producer(), topic, "m", 3);
         assertThat(results).extracting(SendResult::getSendStatus).containsOnly(SendStatus.SEND_OK);

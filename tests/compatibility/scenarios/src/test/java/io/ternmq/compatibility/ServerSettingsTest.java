@@ -17,7 +17,7 @@ class ServerSettingsTest {
     final RocketMqClients mq = new RocketMqClients();
 
     @Test
-    void clientsAreToldTheAddressThatIsAdvertised() throws Exception {
+    void clientsReceiveTheAdvertisedAddress() throws Exception {
         Map<String, String> settings = Map.of("server.host", "0.0.0.0", "server.advertise", "127.0.0.2");
         try (var server = ServerProcess.start(settings)) {
             mq.connectTo(server.address());

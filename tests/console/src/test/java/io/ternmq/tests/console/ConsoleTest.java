@@ -185,7 +185,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aGroupSkipsMessagesOnceItIsToldHowMany() {
+    void skippingMessagesShowsTheirCountFirst() {
         long waiting = shop.mq().admin().lag("billing", "orders").messages();
         page.go(console.page("groups/billing"));
         page.sees("no consumers");
@@ -629,7 +629,7 @@ class ConsoleTest {
     }
 
     @Test
-    void anOutageIsToldAndHealsByItself(@TempDir Path other) throws IOException {
+    void anOutageIsShownUntilTheServerReturns(@TempDir Path other) throws IOException {
         Console first = Console.start(setup(), other);
         int port = first.port();
         page.go(first.page("topics"));

@@ -80,7 +80,7 @@ class AdminCommandsTest {
     }
 
     @Test
-    void withoutUsersAReachableServerKeepsBehindItsTokenWhatRocketMqCannotDo() throws Exception {
+    void withoutUsersAReachableServerRequiresItsTokenForNonRocketMqOperations() throws Exception {
         start("server.host=0.0.0.0");
         tern.succeed("topic create orders");
         tern.fail("alert channel ops --kind webhook --url http://127.0.0.1:1/hook --off");

@@ -95,7 +95,7 @@ class ClientCommandsTest {
     }
 
     @Test
-    void tellsHowManyMessagesWaitForTheirTime() {
+    void reportsTheNumberOfDelayedMessages() {
         tern.succeed("pub timed --size 10");
         tern.succeed("topic describe timed");
         assertThat(tern.out()).contains("1 messages\n").doesNotContain("wait");

@@ -24,7 +24,7 @@ class CommandLineTest {
     }
 
     @Test
-    void understandsWhatPeopleTryFirst() {
+    void acceptsCommonFirstAttempts() {
         assertThat(tern.run("--version")).isEqualTo(ExitStatus.OK);
         assertThat(tern.out()).startsWith("TernMQ ");
         assertThat(tern.run("help")).isEqualTo(ExitStatus.OK);

@@ -50,7 +50,7 @@ class DatabaseCommandsTest {
         tern.succeed("group list --json");
         assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1}");
         redrivesADeadLetterOnce(tern, url);
-        movesAndCancelsWhatWaits(tern);
+        reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);
         sendsWithAPriorityAndAnId(tern);
         tern.succeed("topic delete orders");
@@ -138,7 +138,7 @@ class DatabaseCommandsTest {
         });
     }
 
-    private static void movesAndCancelsWhatWaits(ServerCommands tern) {
+    private static void reschedulesAndCancelsDelayedMessages(ServerCommands tern) {
         tern.succeed("timer list orders --json");
         assertThat(tern.out()).startsWith("[{\"topic\":\"orders\",\"id\":\"").contains("\"recallHandle\":\"");
         String moved = tern.out().split("\"", -1)[7];

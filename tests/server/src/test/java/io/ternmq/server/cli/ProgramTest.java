@@ -72,7 +72,7 @@ class ProgramTest {
     }
 
     @Test
-    void theServerTellsProgramsWhereItListens() throws Exception {
+    void theServerReportsItsListenAddressesToPrograms() throws Exception {
         int port = NodePorts.find(1).get(0);
         String data = folder.resolve("data").toString();
         start("server", "--port", Integer.toString(port), "--data", data, "--json");

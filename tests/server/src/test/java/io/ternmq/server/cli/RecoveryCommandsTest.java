@@ -185,7 +185,7 @@ class RecoveryCommandsTest {
     }
 
     @Test
-    void aRestoredServerSilencesItsAlertsUntilItIsTold() throws Exception {
+    void aRestoredServerSilencesItsAlertsUntilTheSilenceIsRemoved() throws Exception {
         try (var server = ServerFixture.start(folder.resolve("old"))) {
             var tern = new ServerCommands(server.address());
             tern.succeed("alert channel on-call --kind webhook --url " + "http://127.0.0.1:"
@@ -225,7 +225,7 @@ class RecoveryCommandsTest {
     }
 
     @Test
-    void whatRootWritesBelongsToTheOwnerOfTheDirectory() throws Exception {
+    void filesWrittenAsRootBelongToTheDirectorysOwner() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "not running as root");
         Path owned = Files.createDirectory(folder.resolve("owned"));
         Files.setAttribute(owned, "unix:uid", 65_534);

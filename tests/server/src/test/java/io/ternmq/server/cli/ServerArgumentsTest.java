@@ -46,7 +46,7 @@ class ServerArgumentsTest {
     }
 
     @Test
-    void listensWhereAskedAndTellsClientsAnotherAddress() {
+    void theListenAndAdvertisedAddressesCanDiffer() {
         ServerConfig serverConfig = parse("--host", "0.0.0.0", "--advertise", "127.0.0.2");
         assertThat(serverConfig.get(ServerSetting.HOST)).isEqualTo("0.0.0.0");
         assertThat(serverConfig.get(ServerSetting.ADVERTISE)).isEqualTo("127.0.0.2");

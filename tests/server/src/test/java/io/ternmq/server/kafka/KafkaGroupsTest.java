@@ -370,7 +370,7 @@ class KafkaGroupsTest {
     }
 
     @Test
-    void aTransactionalProducerIsToldThatTransactionsAreNotSupported() {
+    void aTransactionalProducerIsRejectedAsUnsupported() {
         try (var producer = BY_SHARDS.get(0).setup.producer("transactional.id=payments")) {
             assertThatThrownBy(producer::initTransactions)
                     .hasMessageContaining("does not support Kafka's transactions");

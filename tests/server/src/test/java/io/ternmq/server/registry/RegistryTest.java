@@ -120,7 +120,7 @@ class RegistryTest {
     @ParameterizedTest
     @MethodSource("registries")
     @Execution(ExecutionMode.CONCURRENT)
-    void readyServersAreFoundOverTlsWithCredentialsAndByNobodyElse(Kind kind) throws Exception {
+    void readyServersAreDiscoveredOverTlsOnlyWithCredentials(Kind kind) throws Exception {
         PemFiles pem = PemFiles.make(folder, "registry", System.currentTimeMillis());
         PemFiles other = PemFiles.make(folder, "other", System.currentTimeMillis());
         Path both = Files.writeString(

@@ -56,7 +56,7 @@ class OwnNameTest {
     }
 
     @Test
-    void clientsOfASingleServerMayBeToldTheAddressOfAGateway() throws IOException {
+    void aSingleServerCanAdvertiseAGatewayAddress() throws IOException {
         known("mq", ELSEWHERE);
         await(() -> {}, settings("server.advertise=mq"));
         assertThat(seconds).isZero();

@@ -199,7 +199,7 @@ class ConsumptionTest {
     }
 
     @Test
-    void aReaderReadsFromWhereItIsTold() {
+    void aReaderStartsAtTheGivenPosition() {
         String topic = SERVER.name("read");
         try (TernMQ mq = SERVER.open()) {
             mq.admin().putTopic(topic, 1);

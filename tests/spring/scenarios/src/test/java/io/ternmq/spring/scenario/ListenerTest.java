@@ -108,7 +108,7 @@ class ListenerTest {
     }
 
     @Test
-    void aMessageIsDoneWhenAnotherThreadSaysSo() throws InterruptedException {
+    void anotherThreadCanAcknowledgeAMessage() throws InterruptedException {
         template.send("slow", "work");
         assertThat(got("slow", 1)).containsExactly("work");
         assertThat(got("slow", 1)).containsExactly("work");

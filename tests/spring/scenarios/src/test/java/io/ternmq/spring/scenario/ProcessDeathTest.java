@@ -58,7 +58,7 @@ class ProcessDeathTest {
     }
 
     @Test
-    void rowsAndMessagesAreWhatTheWayOfSendingPromises(@TempDir Path folder) throws Exception {
+    void rowsAndMessagesMatchTheGuaranteesOfTheSendMode(@TempDir Path folder) throws Exception {
         List<String> settings = Stream.of(
                         "database="
                                 + DatabaseServer.shared(DatabaseKind.POSTGRESQL).url(),

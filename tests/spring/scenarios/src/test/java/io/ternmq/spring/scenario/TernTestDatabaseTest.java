@@ -166,7 +166,7 @@ class TernTestDatabaseTest {
     }
 
     @Test
-    void whatADatabaseRejectsIsRejected() {
+    void rejectsTheSameRequestsAsADatabase() {
         TernMQ queue = messages.queue();
         Message message = Message.to("reminders").body("x");
 
