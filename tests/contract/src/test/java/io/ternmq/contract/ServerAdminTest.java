@@ -28,6 +28,7 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageAdmin.Edit;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageQuery.Filter;
+import io.ternmq.admin.MessageTrace.GroupTrace;
 import io.ternmq.admin.MessageTrace.Standing;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.MetricsSnapshot;
@@ -298,6 +299,9 @@ class ServerAdminTest {
         assertThat(admin.messages().search(third.id(), 10, 0))
                 .extracting(MessageView::topic)
                 .containsExactly(topic);
+        assertThat(admin.messages().search(third.offsetId(), 10, 2))
+                .extracting(MessageView::id, ServerAdminTest::text)
+                .containsExactly(tuple(third.id(), "gr"));
         assertRejected("unknown-message", "missing", () -> admin.messages().get(topic, "missing"));
         assertRejected("illegal", "sql", () -> browse(query(true, new Filter(null, "n >", null), 0)));
         assertRejected("illegal", "cursor", () -> admin.messages().browse(oldestFirst, new Page.Request("x", 1)));
@@ -339,6 +343,19 @@ class ServerAdminTest {
         assertThat(admin.offsets().inFlight(group + "-failing", 10)).isEmpty();
         send("b");
         assertThat(receive(group + "-failing").message().text()).isEqualTo("b");
+    }
+
+    @OnEachEngine
+    void aRedrivenMessageIsNoLongerDeadInItsTrace(Setup setup) {
+        open(setup, 1);
+        String id = deadLetters("a").get(0);
+
+        admin.deadLetters().redrive(group, id, Edit.NONE);
+        receive(group).ack();
+
+        eventually(() -> assertThat(admin.messages().trace(topic, id).groups())
+                .extracting(GroupTrace::standing, trace -> trace.failures().size())
+                .containsExactly(tuple(Standing.DONE, 1)));
     }
 
     @OnEachEngine

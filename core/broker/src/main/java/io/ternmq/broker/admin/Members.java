@@ -6,6 +6,7 @@ import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.member.ConsumerGroupView;
@@ -141,7 +142,7 @@ public final class Members implements MemberAdmin {
                     return true;
                 });
         if (!found) {
-            throw Messages.unknown(topic, id);
+            throw SearchRules.unknownMessage(topic, id);
         }
         return ShardAccess.await(shard.broker().consumerInspector().consume(group, clientId, record[0]));
     }

@@ -1,10 +1,8 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.IndexPage;
-import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
@@ -14,33 +12,27 @@ import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.MergedScan;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ScanCursor;
+import io.ternmq.admin.common.SearchRules;
+import io.ternmq.admin.common.TraceRules;
 import io.ternmq.log.KeySearch;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
-import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.StateCommands;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +44,10 @@ public final class Messages implements MessageAdmin {
     /** The maximum number of messages examined for one filtered page. */
     static final int SCAN_COUNT_MAX = 50_000;
 
-    /** The maximum number of topics in a search across all topics. */
-    static final int TOPICS_MAX = 10_000;
+    /** The key index holds only hashes, so a lookup examines more entries than it returns. */
+    static final int CANDIDATES_PER_MESSAGE = 4;
 
     private static final long SCAN_BYTES_MAX = 64L * 1024 * 1024;
-    private static final int CANDIDATES_PER_MESSAGE = 4;
 
     private final ShardAccess shard;
 
@@ -122,96 +113,22 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public MessageView get(String topic, String id) {
-        return find(topic, id).orElseThrow(() -> unknown(topic, id));
-    }
-
-    static RejectedException unknown(String topic, String id) {
-        return new RejectedException(
-                ErrorCode.UNKNOWN_MESSAGE,
-                "message: " + id + " (expected: the id of one that topic " + topic + " still has)");
-    }
-
-    private Optional<MessageView> find(String topic, String id) {
-        String name = browsable(topic).name();
-        List<MessageView> found =
-                withKey(name, id, 1, Integer.MAX_VALUE, message -> message.id().equals(id));
-        return found.isEmpty()
-                ? atOffsetId(id).filter(message -> message.topic().equals(name))
-                : Optional.of(found.get(0));
-    }
-
-    Optional<MessageView> atOffsetId(String id) {
-        try {
-            return Optional.ofNullable(at(OffsetMessageId.decode(id).position(), Integer.MAX_VALUE));
-        } catch (MalformedMessageException notOffsetId) {
-            return Optional.empty();
-        }
+        return searchIn(browsable(topic).name()).get(topic, id);
     }
 
     @Override
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
-        PageSize.checkCount(countMax);
-        return withKey(
-                browsable(topic).name(),
-                MessageKeys.escape(key),
-                countMax,
-                bodyBytesMax,
-                message -> message.keys().contains(key));
+        return searchIn(browsable(topic).name()).byKey(key, countMax, bodyBytesMax);
     }
 
     @Override
     public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
-        PageSize.checkCount(countMax);
-        Collection<Topic> topics = shard.catalog().topics();
-        if (topics.size() > TOPICS_MAX) {
-            throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
-                    + " for a search across all topics; specify a topic)");
-        }
-        List<MessageView> found = atOffsetId(text).stream().toList();
-        Predicate<MessageView> matches =
-                message -> message.id().equals(text) || message.keys().contains(text);
-        for (Topic topic : topics) {
-            List<MessageView> more = withKey(topic.name(), MessageKeys.escape(text), countMax, bodyBytesMax, matches);
-            found = more.isEmpty() ? found : newest(Merges.concat(found, more), countMax);
-        }
-        return found;
+        shard.principal().requireRead();
+        return searchIn(null).search(text, countMax, bodyBytesMax);
     }
 
-    /** Returns the newest distinct messages that fit in a page. */
-    private static List<MessageView> newest(List<MessageView> messages, int countMax) {
-        Set<String> seen = new HashSet<>();
-        PageSize size = new PageSize();
-        return messages.stream()
-                .sorted(Comparator.comparing(MessageView::stored).reversed())
-                .filter(message -> seen.add(message.offsetId()))
-                .limit(countMax)
-                .takeWhile(message -> size.add(message, message.body().length))
-                .toList();
-    }
-
-    /** Returns the topic's messages with this id, newest first, without their bodies. */
-    List<MessageView> byId(String topic, String id, int countMax) {
-        return withKey(topic, id, countMax, 0, message -> message.id().equals(id));
-    }
-
-    private List<MessageView> withKey(
-            String topic, String key, int countMax, int bodyBytesMax, Predicate<MessageView> matches) {
-        List<MessageView> found = new ArrayList<>();
-        PageSize size = new PageSize();
-        MessageRecord record = new MessageRecord();
-        find(
-                new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
-                (buffer, index, length, offset) -> {
-                    MessageView message =
-                            MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
-                    if (matches.test(message)) {
-                        found.add(message);
-                        boolean unused = size.add(message, message.body().length);
-                    }
-                    return found.size() < countMax && !size.isFull();
-                });
-        found.sort(Comparator.comparing(MessageView::stored).reversed());
-        return found;
+    private SearchRules<MessageView> searchIn(@Nullable String topic) {
+        return new SearchRules<>(new IndexedMessages(shard, topic));
     }
 
     /**
@@ -337,7 +254,7 @@ public final class Messages implements MessageAdmin {
     @Override
     public MessageTrace trace(String topic, String id) {
         shard.principal().requireRead(); // needs the reader role, because a trace reveals all groups of the topic
-        return new Traces(shard).trace(topic, id);
+        return new TraceRules(new Traces(shard, get(topic, id))).trace();
     }
 
     @Override
@@ -356,7 +273,7 @@ public final class Messages implements MessageAdmin {
                         },
                         shard.scratch());
         if (!found) {
-            throw unknown(topic, id);
+            throw SearchRules.unknownMessage(topic, id);
         }
         return shard.producer().send(copy[0].with(edit.body(), properties));
     }

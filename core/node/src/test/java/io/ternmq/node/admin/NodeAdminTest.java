@@ -279,6 +279,21 @@ class NodeAdminTest {
         assertThat(owner().messages().search("large", 1_000, 100)).hasSize(40);
     }
 
+    @Test
+    void searchByOffsetIdIgnoresTheSamePositionInOtherShards() throws IOException {
+        start(3, false);
+        fill(3);
+        var query = new MessageQuery("orders", null, false, null, null, null, MessageQuery.Filter.ALL, 0);
+        List<MessageView> all = owner().messages().browse(query, ALL).items();
+        assertThat(all).hasSize(9);
+
+        for (MessageView message : all) {
+            assertThat(owner().messages().search(message.offsetId(), 10, 0))
+                    .extracting(MessageView::id)
+                    .containsExactly(message.id());
+        }
+    }
+
     private void resendSeed(String topic, int count, byte[] body, Map<String, String> properties) {
         MessageAdmin messages = owner().messages();
         String seed = messages.byKey(AuditAdmin.TOPIC, "seed", 1, 0).get(0).id();

@@ -10,7 +10,6 @@ record AdminContext(
         AdminSql sql,
         CatalogReader catalog,
         LogRows rows,
-        LogSearch search,
         GroupProgress progress,
         TrafficRates rates) {
     static AdminContext of(AdminParts parts, Duration timeout) {
@@ -22,7 +21,6 @@ record AdminContext(
                 sql,
                 catalog,
                 rows,
-                new LogSearch(rows),
                 new GroupProgress(sql, parts, catalog, rows),
                 new TrafficRates(rows, parts.clock()));
     }

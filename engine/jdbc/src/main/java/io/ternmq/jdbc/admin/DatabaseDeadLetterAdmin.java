@@ -4,6 +4,7 @@ import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.ResentProperties;
@@ -108,10 +109,11 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
 
     @Override
     public DeadLetter get(String group, String id) {
-        LogEntry entry = context.search().get(topic(group), id);
+        TopicState topic = topic(group);
+        LogEntry entry = new SearchRules<>(new LogSearch(context.rows(), List.of(topic))).get(topic.name(), id);
         return letters(List.of(entry), Integer.MAX_VALUE).stream()
                 .findFirst()
-                .orElseThrow(() -> Rejections.unknownMessage(entry.range().topic(), entry.offsetId()));
+                .orElseThrow(() -> SearchRules.unknownMessage(entry.range().topic(), entry.offsetId()));
     }
 
     @Override

@@ -9,7 +9,8 @@ import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.MergedScan;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ScanCursor;
-import io.ternmq.jdbc.admin.LogSearch.Criterion;
+import io.ternmq.admin.common.SearchRules;
+import io.ternmq.admin.common.TraceRules;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -47,46 +48,26 @@ record DatabaseMessageAdmin(AdminContext context, Resender resender) implements 
     }
 
     private LogEntry find(String topic, String id) {
-        return context.search().get(context.catalog().topic(topic), id);
+        return searchIn(List.of(context.catalog().topic(topic))).get(topic, id);
     }
 
     @Override
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
-        PageSize.checkCount(countMax);
-        return views(
-                context.search().newest(context.catalog().topic(topic).partitions(), Criterion.key(key), countMax),
-                bodyBytesMax);
+        return searchIn(List.of(context.catalog().topic(topic))).byKey(key, countMax, bodyBytesMax);
     }
 
     @Override
     public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
-        PageSize.checkCount(countMax);
-        List<TopicState> topics = context.catalog().topics();
-        List<LogRange> ranges =
-                topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
-        return views(
-                context.search()
-                        .atOffsetId(topics, text)
-                        .map(List::of)
-                        .orElseGet(() -> context.search()
-                                .newest(ranges, Criterion.id(text).or(Criterion.key(text)), countMax)),
-                bodyBytesMax);
+        return searchIn(context.catalog().topics()).search(text, countMax, bodyBytesMax);
     }
 
-    private List<MessageView> views(List<LogEntry> entries, int bodyBytesMax) {
-        PageSize size = new PageSize();
-        return context.rows()
-                .views(
-                        entries.stream()
-                                .takeWhile(entry -> size.add(
-                                        entry.view(LogRows.NO_BODY), Math.min(entry.bodyBytes(), bodyBytesMax)))
-                                .toList(),
-                        bodyBytesMax);
+    private SearchRules<LogEntry> searchIn(List<TopicState> topics) {
+        return new SearchRules<>(new LogSearch(context.rows(), topics));
     }
 
     @Override
     public MessageTrace trace(String topic, String id) {
-        return new DatabaseTrace(context, find(topic, id)).build();
+        return new TraceRules(new DatabaseTrace(context, get(topic, id))).trace();
     }
 
     @Override

@@ -1,134 +1,138 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.MessageTrace;
-import io.ternmq.admin.MessageTrace.GroupTrace;
-import io.ternmq.admin.MessageTrace.Standing;
-import io.ternmq.admin.OffsetAdmin;
-import io.ternmq.admin.common.GroupAttempts;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.common.SearchRules;
+import io.ternmq.admin.common.TraceRules;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
-import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds the trace of one message from the groups' checkpoints and from its copies. Not thread-safe. */
-final class DatabaseTrace {
+/** Reads what a database knows about one message: the groups' checkpoints, and its copies. Not thread-safe. */
+final class DatabaseTrace implements TraceRules.Storage {
     private static final int COPIES_MAX = 256;
 
     private final AdminContext context;
-    private final LogEntry message;
-    private final String topic;
+    private final MessageView message;
+    private final List<String> groups;
+    private final List<TopicLag> lags;
+    private final List<MessageView> copies = new ArrayList<>();
 
-    DatabaseTrace(AdminContext context, LogEntry message) {
+    DatabaseTrace(AdminContext context, MessageView message) {
         this.context = context;
         this.message = message;
-        this.topic = message.range().topic();
-    }
-
-    MessageTrace build() {
-        List<String> groups = context.progress().ofTopics(List.of(topic)).stream()
+        this.groups = context.progress().ofTopics(List.of(message.topic())).stream()
                 .map(TopicLag::group)
-                .limit(GroupAttempts.GROUPS_MAX)
+                .limit(TraceRules.GROUPS_MAX)
                 .toList();
-        List<TopicLag> lags = context.progress().ofGroups(groups);
-        List<String> failed = groups.stream()
+        this.lags = context.progress().ofGroups(groups);
+        copies.addAll(copiesIn(groups.stream()
                 .flatMap(group -> Stream.of(JdbcNames.RETRY_PREFIX + group, JdbcNames.DEAD_LETTER_PREFIX + group))
-                .toList();
-        List<LogEntry> copies = new ArrayList<>(copiesIn(failed));
-        copies.removeIf(copy -> !topic.equals(copy.property(PropertyNames.RETRY_TOPIC))
-                // a deleted topic of the same name may have had a message with the same id
-                || JdbcTopics.originPart(copy.row().all()).orElse(Integer.MAX_VALUE) < firstPartitionId());
+                .filter(topic -> !topic.equals(message.topic()))
+                .toList()));
+        // A deleted topic of the same name had partitions with lower ids.
+        copies.removeIf(
+                copy -> JdbcTopics.originPart(copy.properties()).orElse(Integer.MAX_VALUE) < firstPartitionId());
         if (!copies.isEmpty()) { // only a dead letter can have been retried
-            copies.addAll(copiesIn(List.of(topic)));
+            copies.addAll(copiesIn(List.of(message.topic())));
         }
-        return new MessageTrace(
-                context.rows().whole(message),
-                groups.stream().map(group -> trace(group, lags, copies)).toList(),
-                List.of(),
-                false);
     }
 
     private int firstPartitionId() {
-        return context.catalog().topic(topic).partitions().get(0).id();
+        return context.catalog().topic(message.topic()).partitions().get(0).id();
     }
 
-    private List<LogEntry> copiesIn(List<String> topics) {
-        List<LogRange> ranges = context.catalog().topics(topics).stream()
-                .flatMap(each -> each.partitions().stream())
-                .toList();
-        return context.search()
-                .find(ranges, LogSearch.Criterion.id(message.row().id()), COPIES_MAX, found -> false)
-                .entries();
+    private List<MessageView> copiesIn(List<String> topics) {
+        return new LogSearch(context.rows(), context.catalog().topics(topics))
+                .scan(SearchRules.Criterion.id(message.id()), COPIES_MAX, found -> false).entries().stream()
+                        .sorted(LogEntry.OLDEST_FIRST)
+                        .map(copy -> copy.view(LogRows.NO_BODY))
+                        .toList();
     }
 
-    private GroupTrace trace(String group, List<TopicLag> lags, List<LogEntry> copies) {
-        String retries = JdbcNames.RETRY_PREFIX + group;
-        String deadLetters = JdbcNames.DEAD_LETTER_PREFIX + group;
-        var attempts = new GroupAttempts(group);
-        LogEntry latest = message; // the latest copy determines the message's state
-        for (LogEntry copy : copies.stream().sorted(LogEntry.OLDEST_FIRST).toList()) {
-            boolean isDead = copy.range().topic().equals(deadLetters);
-            boolean isFailure = isDead || copy.range().topic().equals(retries);
-            if (isFailure) {
-                attempts.add(failed(copy.row()), isDead);
+    @Override
+    public MessageView message() {
+        return message;
+    }
+
+    @Override
+    public List<String> groups() {
+        return groups;
+    }
+
+    @Override
+    public List<TraceRules.Copy> copies(String group) {
+        List<TraceRules.Copy> found = new ArrayList<>();
+        for (MessageView copy : copies) {
+            boolean isDead = copy.topic().equals(JdbcNames.DEAD_LETTER_PREFIX + group);
+            if (copy.topic().equals(message.topic())) {
+                if (group.equals(copy.properties().get(PropertyNames.RETRY_GROUP))) {
+                    found.add(new TraceRules.Copy(copy, false, copy.topic(), null, null));
+                }
+            } else if (isDead || copy.topic().equals(JdbcNames.RETRY_PREFIX + group)) {
+                found.add(failed(copy, isDead));
             }
-            boolean isOwn = isFailure
-                    || (copy.range().topic().equals(topic) && group.equals(copy.property(PropertyNames.RETRY_GROUP)));
-            if (isOwn && copy.row().storedMs() >= latest.row().storedMs()) {
-                latest = copy;
-            }
         }
-        if (latest.range().topic().equals(deadLetters) && !topic.equals(deadLetters)) {
-            return attempts.in(Standing.DEAD);
-        }
-        return live(group, lagOn(lags, group, latest.range()), latest, attempts);
+        return found;
     }
 
-    private GroupTrace live(String group, PartitionLag lag, LogEntry copy, GroupAttempts attempts) {
-        Optional<OffsetAdmin.Given> given = lag.pending().stream()
-                .filter(pending -> pending.offset() == copy.offset())
-                .map(pending -> DatabaseOffsetAdmin.given(lag, pending, context.nowMs()))
-                .findFirst();
-        if (given.isPresent() && given.get().attempts() > 0) {
-            return attempts.inFlight(given.get());
-        }
-        if (given.isPresent() || copy.offset() >= lag.position().next()) {
-            return attempts.in(attempts.hasFailed() ? Standing.RETRYING : Standing.WAITING);
-        }
-        // Look for a pending retry: a message that an offset-based consumer sent back stays in tern_waiting until it is
-        // due.
-        return context.catalog().find(JdbcNames.RETRY_PREFIX + group).stream()
-                .flatMap(retries -> new WaitingRows(context)
-                        .delayed(retries.name(), message.row().id(), 1).rows().stream())
-                .findFirst()
-                .map(waiting -> {
-                    attempts.add(failed(waiting.row()), false);
-                    return attempts.retryingAt(Instant.ofEpochMilli(waiting.dueMs()));
-                })
-                .orElseGet(() -> attempts.in(Standing.DONE));
+    private static TraceRules.Copy failed(MessageView copy, boolean isDead) {
+        return new TraceRules.Copy(
+                copy,
+                isDead,
+                copy.properties().get(PropertyNames.RETRY_TOPIC),
+                copy.properties().get(PropertyNames.FAILURE_MS),
+                copy.properties().get(PropertyNames.FAILURE));
     }
 
-    private static PartitionLag lagOn(List<TopicLag> lags, String group, LogRange range) {
+    /** Rows of different partitions have no order but their store time. */
+    @Override
+    public Comparator<MessageView> tieBreak() {
+        return (one, other) -> 0;
+    }
+
+    @Override
+    public TraceRules.Progress progress(String group, MessageView stored) {
         return lags.stream()
-                .filter(lag -> lag.group().equals(group))
+                .filter(lag -> lag.group().equals(group) && lag.topic().equals(stored.topic()))
                 .flatMap(lag -> lag.partitions().stream())
-                .filter(lag -> lag.range().id() == range.id())
+                .filter(lag -> lag.range().number() == stored.partition())
                 .findFirst()
-                .orElseGet(() -> new PartitionLag(range, null, 0));
+                .map(lag -> progress(lag, stored.offset()))
+                .orElse(new TraceRules.Progress(false, null));
     }
 
-    private static GroupAttempts.Copy failed(MessageRow copy) {
-        return new GroupAttempts.Copy(
-                Instant.ofEpochMilli(copy.storedMs()),
-                copy.all().get(PropertyNames.FAILURE_MS),
-                copy.retries(),
-                null,
-                copy.all().get(PropertyNames.FAILURE));
+    private TraceRules.Progress progress(PartitionLag lag, long offset) {
+        return lag.pending().stream()
+                .filter(pending -> pending.offset() == offset)
+                .findFirst()
+                .map(pending -> pending.attempts() == 0
+                        ? new TraceRules.Progress(false, null)
+                        : new TraceRules.Progress(true, DatabaseOffsetAdmin.given(lag, pending, context.nowMs())))
+                .orElseGet(() -> new TraceRules.Progress(offset < lag.position().next(), null));
+    }
+
+    /** A message that an offset-based consumer sent back stays in {@code tern_waiting} until it is due. */
+    @Override
+    public Optional<TraceRules.DelayedRetry> delayedRetry(String group) {
+        return context.catalog().find(JdbcNames.RETRY_PREFIX + group).stream()
+                .flatMap(retries -> new WaitingRows(context).delayed(retries.name(), message.id(), 1).rows().stream())
+                .findFirst()
+                .map(waiting -> new TraceRules.DelayedRetry(
+                        failed(waiting.view(), false), Instant.ofEpochMilli(waiting.dueMs())));
+    }
+
+    /** Clients of a database report no trace events. */
+    @Override
+    public List<MessageTrace.Report> reports() {
+        return List.of();
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.Statements;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,7 @@ record LogRows(AdminSql sql) {
     MessageView whole(LogEntry entry) {
         return views(List.of(entry), Integer.MAX_VALUE).stream()
                 .findFirst()
-                .orElseThrow(() -> Rejections.unknownMessage(entry.range().topic(), entry.offsetId()));
+                .orElseThrow(() -> SearchRules.unknownMessage(entry.range().topic(), entry.offsetId()));
     }
 
     static String truncatedBody(int bytesMax) {

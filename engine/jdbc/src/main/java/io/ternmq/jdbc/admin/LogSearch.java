@@ -1,8 +1,9 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.Merges;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * Finds messages by id or key. Neither is indexed, so the database scans the partitions in turn, newest messages
  * first, up to a limit. Thread-safe.
  */
-record LogSearch(LogRows rows) {
+record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.Storage<LogEntry> {
     private static final int SCANNED_MAX = 1_000_000;
 
     /** The maximum number of non-empty partitions that one search covers. */
@@ -38,35 +39,6 @@ record LogSearch(LogRows rows) {
     private static final Pattern ESCAPED = Pattern.compile("[^\\p{L}\\p{N}_.:@#=-]|[^\\x00-\\uFFFF]");
 
     /**
-     * What to look for.
-     *
-     * @param condition selects the candidates in SQL
-     * @param matches the exact test for a candidate
-     */
-    record Criterion(String condition, List<String> values, Predicate<LogEntry> matches) {
-        static Criterion id(String id) {
-            return new Criterion(
-                    "id = ?",
-                    List.of(NewMessage.idColumn(id)),
-                    entry -> entry.row().id().equals(id));
-        }
-
-        static Criterion key(String key) {
-            String literal = ESCAPED.splitAsStream(key)
-                    .max(Comparator.comparingInt(String::length))
-                    .orElse("");
-            return new Criterion("position(? IN props) > 0", List.of(literal), entry -> entry.hasKey(key));
-        }
-
-        Criterion or(Criterion other) {
-            return new Criterion(
-                    condition + " OR " + other.condition,
-                    Merges.concat(values, other.values),
-                    matches.or(other.matches));
-        }
-    }
-
-    /**
      * The result of a search.
      *
      * @param entries newest first
@@ -74,10 +46,29 @@ record LogSearch(LogRows rows) {
      */
     record Found(List<LogEntry> entries, boolean isTruncated) {}
 
+    @Override
+    public boolean isIndexed() {
+        return false;
+    }
+
+    @Override
+    public Stream<List<LogEntry>> find(
+            SearchRules.Criterion criterion, int countMax, int bodyBytesMax, Predicate<LogEntry> isEnough) {
+        Found found = scan(criterion, countMax, isEnough);
+        if (found.isTruncated && found.entries.isEmpty()) {
+            throw notAmongNewest(criterion.text());
+        }
+        return Stream.of(found.entries);
+    }
+
     /** Searches all partitions in rounds until enough messages are found. Returns at most {@code countMax} messages. */
-    Found find(List<LogRange> ranges, Criterion criterion, int countMax, Predicate<List<LogEntry>> isEnough) {
+    Found scan(SearchRules.Criterion criterion, int countMax, Predicate<LogEntry> isEnough) {
+        Map<String, String> conditions = conditions(criterion);
         Map<LogRange, Long> ends = new LinkedHashMap<>();
-        ranges.stream().filter(range -> range.count() > 0).forEach(range -> ends.put(range, range.end()));
+        topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(range -> range.count() > 0)
+                .forEach(range -> ends.put(range, range.end()));
         if (ends.size() > PARTITIONS_MAX) {
             throw AdminException.invalid("partitions with messages: " + ends.size() + " (expected: at most "
                     + PARTITIONS_MAX + " for one search; specify a topic)");
@@ -85,7 +76,7 @@ record LogSearch(LogRows rows) {
         List<LogEntry> found = List.of();
         long scanned = 0;
         int candidates = 0;
-        while (!ends.isEmpty() && found.size() < countMax && !isEnough.test(found)) {
+        while (!ends.isEmpty() && found.size() < countMax && found.stream().noneMatch(isEnough)) {
             if (scanned >= SCANNED_MAX || candidates >= CANDIDATES_MAX) {
                 return new Found(found, true);
             }
@@ -95,7 +86,12 @@ record LogSearch(LogRows rows) {
                 long to = end.getValue();
                 long from = Math.max(to - window, range.tableBegin(to - 1));
                 List<LogEntry> some = rows.entries(
-                        new LogRows.Window(range, from, to, criterion.condition, criterion.values),
+                        new LogRows.Window(
+                                range,
+                                from,
+                                to,
+                                String.join(" OR ", conditions.keySet()),
+                                List.copyOf(conditions.values())),
                         true,
                         CANDIDATES_PER_STATEMENT,
                         null);
@@ -105,7 +101,11 @@ record LogSearch(LogRows rows) {
                                 : some.get(some.size() - 1).offset());
                 scanned += to - end.getValue();
                 candidates += some.size();
-                found = Stream.concat(found.stream(), some.stream().filter(criterion.matches))
+                found = Stream.concat(
+                                found.stream(),
+                                some.stream()
+                                        .filter(entry -> criterion.matches(
+                                                entry.row().id(), entry.property(PropertyNames.KEYS))))
                         .sorted(LogEntry.OLDEST_FIRST.reversed())
                         .limit(countMax)
                         .toList();
@@ -115,40 +115,39 @@ record LogSearch(LogRows rows) {
         return new Found(found, false);
     }
 
-    /** Like {@link #find}, but throws if nothing was found and older messages were not examined. */
-    List<LogEntry> newest(List<LogRange> ranges, Criterion criterion, int countMax) {
-        Found found = find(ranges, criterion, countMax, entries -> false);
-        if (found.isTruncated && found.entries.isEmpty()) {
-            throw notAmongNewest(criterion.values.get(0));
+    /** Returns the SQL conditions that select the candidates, each with its value. */
+    private static Map<String, String> conditions(SearchRules.Criterion criterion) {
+        Map<String, String> conditions = new LinkedHashMap<>();
+        if (criterion.isId()) {
+            conditions.put("id = ?", NewMessage.idColumn(criterion.text()));
         }
-        return found.entries;
+        if (criterion.isKey()) {
+            String literal = ESCAPED.splitAsStream(criterion.text())
+                    .max(Comparator.comparingInt(String::length))
+                    .orElse("");
+            conditions.put("position(? IN props) > 0", literal);
+        }
+        return conditions;
     }
 
-    /**
-     * Finds a message by its offset id, or else the newest message with this producer-assigned id. In an application's
-     * topic, the original is preferred to a copy that was retried for one group.
-     */
-    LogEntry get(TopicState topic, String id) {
-        Optional<LogEntry> located = atOffsetId(List.of(topic), id);
-        if (located.isPresent()) {
-            return located.get();
-        }
-        Predicate<LogEntry> isOriginal =
-                entry -> !topic.is(TopicAdmin.Purpose.NORMAL) || entry.property(PropertyNames.RETRY_GROUP) == null;
-        Found found = find(
-                topic.partitions(),
-                Criterion.id(id),
-                CANDIDATES_PER_STATEMENT,
-                entries -> entries.stream().anyMatch(isOriginal));
-        return found.entries.stream()
-                .filter(isOriginal)
-                .findFirst()
-                .or(() -> found.entries.stream().findFirst())
-                .orElseThrow(
-                        () -> found.isTruncated ? notAmongNewest(id) : Rejections.unknownMessage(topic.name(), id));
+    @Override
+    public boolean isForOneGroup(LogEntry entry) {
+        return TopicState.purpose(entry.range().topic()) == TopicAdmin.Purpose.NORMAL
+                && entry.property(PropertyNames.RETRY_GROUP) != null;
     }
 
-    Optional<LogEntry> atOffsetId(List<TopicState> topics, String id) {
+    @Override
+    public MessageView header(LogEntry entry) {
+        return entry.view(LogRows.NO_BODY);
+    }
+
+    @Override
+    public List<MessageView> views(List<LogEntry> entries, int bodyBytesMax) {
+        return rows.views(entries, bodyBytesMax);
+    }
+
+    @Override
+    public Optional<LogEntry> atOffsetId(String id, int bodyBytesMax) {
         Matcher parts = OFFSET_ID.matcher(id);
         return !parts.matches()
                 ? Optional.empty()

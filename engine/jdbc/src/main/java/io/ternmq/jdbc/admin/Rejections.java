@@ -52,10 +52,6 @@ final class Rejections {
         return notFound(kind, kind + ": " + name + " (expected: one that exists)");
     }
 
-    static AdminException unknownMessage(String topic, String id) {
-        return notFound("message", "message: " + id + " (expected: the id of one that topic " + topic + " still has)");
-    }
-
     /** @param kind topic, group, message or transaction */
     static AdminException notFound(String kind, String detail) {
         return new AdminException(AdminException.Kind.NOT_FOUND, "unknown-" + kind, detail);

@@ -53,12 +53,18 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
 
     @Override
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
-        return newest(admin -> admin.messages().byKey(topic, key, countMax, bodyBytesMax), countMax);
+        return newest(calls.items(admin -> admin.messages().byKey(topic, key, countMax, bodyBytesMax)), countMax);
     }
 
     @Override
     public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
-        return newest(admin -> admin.messages().search(text, countMax, bodyBytesMax), countMax);
+        // Another shard may have a message at the position of an offset id.
+        Stream<MessageView> found = calls.items(admin -> admin.messages().search(text, countMax, bodyBytesMax));
+        return newest(
+                found.filter(message -> calls.shards().size() == 1
+                        || hasId(message, text)
+                        || message.keys().contains(text)),
+                countMax);
     }
 
     @Override
@@ -71,11 +77,8 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
         return shardOf(topic, id).messages().resend(topic, id, edit);
     }
 
-    private List<MessageView> newest(Function<AdminAreas, List<MessageView>> search, int countMax) {
-        return calls.items(search)
-                .sorted(OLDEST_FIRST.reversed())
-                .limit(countMax)
-                .toList();
+    private static List<MessageView> newest(Stream<MessageView> found, int countMax) {
+        return found.sorted(OLDEST_FIRST.reversed()).limit(countMax).toList();
     }
 
     AdminAreas shardOf(String topic, String id) {
