@@ -133,15 +133,15 @@ public final class Backlog {
         long oldestMs = Long.MAX_VALUE;
         int retentionPercent = 0;
         int count = shard.readableQueues(topic);
-        for (int partition = 0; partition < count; partition++) {
-            int queueNo = topic.queueNo(partition);
+        for (int queueId = 0; queueId < count; queueId++) {
+            int queueNo = topic.queueNo(queueId);
             long begin = shard.queues().minOffset(queueNo);
             long end = shard.queues().maxOffset(queueNo);
-            long offset = Math.max(begin, partition < offsets.length ? offsets[partition] : 0);
+            long offset = Math.max(begin, queueId < offsets.length ? offsets[queueId] : 0);
             if (offset >= end) {
                 continue;
             }
-            Leased leased = leases.isEmpty() ? null : leases.get(new QueueRef(group, topic.name(), partition));
+            Leased leased = leases.isEmpty() ? null : leases.get(new QueueRef(group, topic.name(), queueId));
             ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
             inFlight += leased == null ? 0 : leased.openCount;
             long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());

@@ -40,13 +40,13 @@ public final class Consumption {
         List<PartitionOffsets> offsets = new ArrayList<>();
         for (Topic topic : topics) {
             int count = shard.readableQueues(topic);
-            for (int partition = 0; partition < count; partition++) {
-                int queueNo = topic.queueNo(partition);
+            for (int queueId = 0; queueId < count; queueId++) {
+                int queueNo = topic.queueNo(queueId);
                 offsets.add(new PartitionOffsets(
                         topic.name(),
-                        partition,
-                        progress.get(group, topic.name(), partition),
-                        progress.inFlight(group, topic.name(), partition),
+                        queueId,
+                        progress.get(group, topic.name(), queueId),
+                        progress.inFlight(group, topic.name(), queueId),
                         queues.minOffset(queueNo),
                         queues.maxOffset(queueNo)));
             }
@@ -100,14 +100,14 @@ public final class Consumption {
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
-    public long storedMs(PartitionOffsets partition, long offset) {
-        Topic topic = shard.topic(partition.topic());
-        return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition()), offset);
+    public long storedMs(PartitionOffsets offsets, long offset) {
+        Topic topic = shard.topic(offsets.topic());
+        return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(offsets.partition()), offset);
     }
 
     /** Returns the age of the group's next message; 0 if there is none. */
-    public long waitingMs(PartitionOffsets partition) {
-        long sinceMs = partition.lag() == 0 ? StoreTimes.NONE : storedMs(partition, partition.next());
+    public long waitingMs(PartitionOffsets offsets) {
+        long sinceMs = offsets.lag() == 0 ? StoreTimes.NONE : storedMs(offsets, offsets.next());
         return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.timeMs() - sinceMs);
     }
 }

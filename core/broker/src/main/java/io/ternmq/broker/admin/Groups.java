@@ -324,8 +324,8 @@ public final class Groups implements GroupAdmin {
                 shard.label());
     }
 
-    private @Nullable String reader(String group, String topic, int partition) {
-        QueueClaim claim = shard.shard().claims().find(group, topic, partition);
+    private @Nullable String reader(String group, String topic, int queueId) {
+        QueueClaim claim = shard.shard().claims().find(group, topic, queueId);
         Connection reader = claim == null ? null : claim.reader(shard.timeMs());
         return reader == null ? null : reader.remoteAddress();
     }

@@ -68,7 +68,7 @@ public final class Messages implements MessageAdmin {
             MergedScan<MessageView> scan = scan(List.of(topic), query, cursor);
             return new Tail(scan.take(limit), scan.cursor());
         }
-        Map<Integer, Long> ends = IntStream.of(partitions(topic, query.partition()))
+        Map<Integer, Long> ends = IntStream.of(queueIds(topic, query.partition()))
                 .mapToObj(topic::queueNo)
                 .collect(Collectors.toMap(queueNo -> queueNo, shard.queues()::maxOffset));
         return new Tail(List.of(), new ScanCursor(ends).text());
@@ -86,8 +86,8 @@ public final class Messages implements MessageAdmin {
         var budget = new PartitionScan.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
         List<PartitionScan> scans = new ArrayList<>();
         for (Topic topic : topics) {
-            for (int partition : partitions(topic, query.partition())) {
-                int queueNo = topic.queueNo(partition);
+            for (int queueId : queueIds(topic, query.partition())) {
+                int queueNo = topic.queueNo(queueId);
                 ScanCursor.Window window = start.remaining(queueNo, stored(queueNo, query), query);
                 scans.add(new PartitionScan(shard, queueNo, window, query, budget));
             }
@@ -95,10 +95,10 @@ public final class Messages implements MessageAdmin {
         return new MergedScan<>(scans, Comparator.comparing(MessageView::stored), query.newestFirst());
     }
 
-    private int[] partitions(Topic topic, @Nullable Integer only) {
-        int[] partitions = shard.partitions(topic, only);
-        MergedScan.checkPartitions(partitions.length, PARTITIONS_MAX);
-        return partitions;
+    private int[] queueIds(Topic topic, @Nullable Integer only) {
+        int[] queueIds = shard.queueIds(topic, only);
+        MergedScan.checkPartitions(queueIds.length, PARTITIONS_MAX);
+        return queueIds;
     }
 
     private ScanCursor.Window stored(int queueNo, MessageQuery query) {
@@ -181,10 +181,10 @@ public final class Messages implements MessageAdmin {
     }
 
     /** Returns index entries starting at an offset. Throws if the partition does not exist. */
-    public IndexPage index(String topicName, int partition, long from, int countMax) {
+    public IndexPage index(String topicName, int queueId, long from, int countMax) {
         Topic topic = shard.topic(topicName);
-        ShardAccess.requirePartition(topic, partition);
-        int queueNo = topic.queueNo(partition);
+        ShardAccess.requireQueue(topic, queueId);
+        int queueNo = topic.queueNo(queueId);
         QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(countMax);
         int count = queues.copy(queueNo, Math.max(0, from), countMax, entries);
@@ -199,18 +199,18 @@ public final class Messages implements MessageAdmin {
     /**
      * Reads messages without consuming them, starting at a group's committed offsets. Leased messages are included.
      *
-     * @param partition null for all
+     * @param queueId null for all
      * @param bytesMax the limit per partition
      * @return the number of messages remaining after those read
      */
     public long peek(
-            String group, String topicName, @Nullable Integer partition, int countMax, int bytesMax, RecordSink sink) {
+            String group, String topicName, @Nullable Integer queueId, int countMax, int bytesMax, RecordSink sink) {
         Topic topic = shard.topic(topicName);
         int count = 0;
         long rest = 0;
         for (PartitionOffsets offsets : new Consumption(shard).of(group, List.of(topicName))) {
             long next = offsets.next();
-            if (partition != null && partition != offsets.partition()) {
+            if (queueId != null && queueId != offsets.partition()) {
                 continue;
             }
             if (count < countMax) {

@@ -44,7 +44,7 @@ public final class OffsetResets implements OffsetAdmin {
 
     private Reset notifyMembers(Reset done) {
         Map<Integer, Long> offsets = new LinkedHashMap<>();
-        done.partitions().forEach(partition -> offsets.put(partition.partition(), partition.to()));
+        done.partitions().forEach(reset -> offsets.put(reset.partition(), reset.to()));
         shard.broker().consumerInspector().resetOffsets(done.group(), done.topic(), offsets);
         return done;
     }
@@ -57,10 +57,10 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     @Override
-    public Checkpoint checkpoint(String group, String topic, int partition) {
+    public Checkpoint checkpoint(String group, String topic, int queueId) {
         shard.principal().requireRead();
-        ShardAccess.requirePartition(shard.topic(topic), partition);
-        return new InFlight(shard).checkpoint(new QueueRef(shard.group(group).name(), topic, partition));
+        ShardAccess.requireQueue(shard.topic(topic), queueId);
+        return new InFlight(shard).checkpoint(new QueueRef(shard.group(group).name(), topic, queueId));
     }
 
     @Override
@@ -83,20 +83,20 @@ public final class OffsetResets implements OffsetAdmin {
     private ResetPlan plan(String group, Target target, boolean maySkip) {
         String name = shard.group(group).name();
         Topic topic = shard.topic(target.topic());
-        int[] partitions = shard.partitions(topic, target.partition());
-        List<Long> committed = shard.progress(progress -> IntStream.of(partitions)
-                .mapToObj(partition -> progress.get(name, topic.name(), partition))
+        int[] queueIds = shard.queueIds(topic, target.partition());
+        List<Long> committed = shard.progress(progress -> IntStream.of(queueIds)
+                .mapToObj(queueId -> progress.get(name, topic.name(), queueId))
                 .toList());
-        List<ResetPlan.Position> positions = IntStream.range(0, partitions.length)
-                .mapToObj(i -> position(topic, partitions[i], committed.get(i)))
+        List<ResetPlan.Position> positions = IntStream.range(0, queueIds.length)
+                .mapToObj(i -> position(topic, queueIds[i], committed.get(i)))
                 .toList();
-        return ResetPlan.of(name, target, maySkip, positions, time -> offsetsAt(topic, partitions, time));
+        return ResetPlan.of(name, target, maySkip, positions, time -> offsetsAt(topic, queueIds, time));
     }
 
-    private ResetPlan.Position position(Topic topic, int partition, long committed) {
-        int queueNo = topic.queueNo(partition);
+    private ResetPlan.Position position(Topic topic, int queueId, long committed) {
+        int queueNo = topic.queueNo(queueId);
         return new ResetPlan.Position(
-                partition,
+                queueId,
                 shard.queues().minOffset(queueNo),
                 shard.queues().maxOffset(queueNo),
                 committed < 0 ? null : committed,
@@ -105,12 +105,11 @@ public final class OffsetResets implements OffsetAdmin {
                 shard.label());
     }
 
-    private Map<Integer, Long> offsetsAt(Topic topic, int[] partitions, Instant time) {
+    private Map<Integer, Long> offsetsAt(Topic topic, int[] queueIds, Instant time) {
         Map<Integer, Long> offsets = new LinkedHashMap<>();
-        for (int partition : partitions) {
+        for (int queueId : queueIds) {
             offsets.put(
-                    partition,
-                    shard.reader().offsetOfTime(topic.queueNo(partition), time.toEpochMilli(), shard.scratch()));
+                    queueId, shard.reader().offsetOfTime(topic.queueNo(queueId), time.toEpochMilli(), shard.scratch()));
         }
         return offsets;
     }
@@ -157,11 +156,11 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     @Override
-    public void skip(String group, String topicName, int partition, long offset) {
+    public void skip(String group, String topicName, int queueId, long offset) {
         shard.principal().requireRead();
         Topic topic = shard.topic(topicName);
-        ShardAccess.requirePartition(topic, partition);
-        QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), partition);
+        ShardAccess.requireQueue(topic, queueId);
+        QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), queueId);
         Optional<LeaseSnapshot> open =
                 shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
         if (open.isPresent()) {
@@ -170,13 +169,13 @@ public final class OffsetResets implements OffsetAdmin {
             shard.<LeaseStatus>execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
             return;
         }
-        long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), partition));
-        long first = Math.max(next, shard.queues().minOffset(topic.queueNo(partition)));
+        long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), queueId));
+        long first = Math.max(next, shard.queues().minOffset(topic.queueNo(queueId)));
         if (offset != first) {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
         rejectIfOffsetReaders(queue.group());
-        store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
+        store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), queueId, offset + 1)));
     }
 }

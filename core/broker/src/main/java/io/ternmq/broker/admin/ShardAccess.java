@@ -173,17 +173,17 @@ public final class ShardAccess {
     }
 
     /** Returns all readable partitions if {@code only} is null; otherwise just that partition, which must exist. */
-    int[] partitions(Topic topic, @Nullable Integer only) {
+    int[] queueIds(Topic topic, @Nullable Integer only) {
         if (only == null) {
             return IntStream.range(0, readableQueues(topic)).toArray();
         }
-        requirePartition(topic, only);
+        requireQueue(topic, only);
         return new int[] {only};
     }
 
-    static void requirePartition(Topic topic, int partition) {
-        if (!topic.hasQueue(partition)) {
-            throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+    static void requireQueue(Topic topic, int queueId) {
+        if (!topic.hasQueue(queueId)) {
+            throw AdminErrors.illegal("partition: " + queueId + " (expected: 0.." + (topic.queueCount() - 1) + ")");
         }
     }
 

@@ -68,13 +68,13 @@ public final class ShardDiagnostics {
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds; negative if there is none. */
-    public long storedMs(PartitionOffsets partition, long offset) {
-        return service.consumption().storedMs(partition, offset);
+    public long storedMs(PartitionOffsets offsets, long offset) {
+        return service.consumption().storedMs(offsets, offset);
     }
 
     /** Returns the age of the group's next message; 0 if there is none. */
-    public long waitingMs(PartitionOffsets partition) {
-        return service.consumption().waitingMs(partition);
+    public long waitingMs(PartitionOffsets offsets) {
+        return service.consumption().waitingMs(offsets);
     }
 
     public double deliveredPerSecond(String group, Collection<String> topics) {
@@ -96,19 +96,19 @@ public final class ShardDiagnostics {
      * Reads records, starting at the group's committed offsets. Returns the number of records that remain after those
      * read.
      *
-     * @param partition null for all
+     * @param queueId null for all
      */
     public long peek(
-            String group, String topic, @Nullable Integer partition, int countMax, int bytesMax, RecordSink sink) {
-        return service.messages().peek(group, topic, partition, countMax, bytesMax, sink);
+            String group, String topic, @Nullable Integer queueId, int countMax, int bytesMax, RecordSink sink) {
+        return service.messages().peek(group, topic, queueId, countMax, bytesMax, sink);
     }
 
     /** Returns index entries from an offset on; null if there is no such partition. */
-    public @Nullable IndexPage index(String topic, int partition, long from, int countMax) {
+    public @Nullable IndexPage index(String topic, int queueId, long from, int countMax) {
         Topic existing = shard.broker().catalog().topic(topic);
-        return existing == null || !existing.hasQueue(partition)
+        return existing == null || !existing.hasQueue(queueId)
                 ? null
-                : service.messages().index(topic, partition, from, countMax);
+                : service.messages().index(topic, queueId, from, countMax);
     }
 
     /** Returns the broker's runtime statistics under RocketMQ's names. */
