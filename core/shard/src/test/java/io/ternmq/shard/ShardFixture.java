@@ -40,6 +40,7 @@ import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
+import io.ternmq.shard.transaction.CommitGuard;
 import io.ternmq.shard.transaction.HalfRule;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
@@ -316,7 +317,7 @@ final class ShardFixture implements AutoCloseable {
     Answer<TransactionEnd> endAs(@Nullable Predicate<String> mayDecide, Sent half, Verdict verdict) {
         EncodedMessage message = half.message(0);
         TransactionEnd end = new TransactionEnd(message.position(), message.queueOffset(), "producers", verdict);
-        return tell(outcome -> shard.transactions().end(end, mayDecide, outcome));
+        return tell(outcome -> shard.transactions().end(end, mayDecide, CommitGuard.NONE, outcome));
     }
 
     /** Sends a timed message whose unique key is its body. */

@@ -5,7 +5,6 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.log.CommandLimits;
-import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.MalformedMessageException;
@@ -52,6 +51,7 @@ public final class ProduceService {
     private final ProduceOptions options;
     private final Predicate<String> consumesInOrder;
     private final Predicate<String> isOutsidePartitionMap;
+    private final DuplicateLookup duplicates;
     private final Placement placement;
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
@@ -59,18 +59,23 @@ public final class ProduceService {
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
     public ProduceService(Broker broker, ProduceOptions options) {
+        this(broker, options, DuplicateLookup.NONE);
+    }
+
+    public ProduceService(Broker broker, ProduceOptions options, DuplicateLookup duplicates) {
         this(
                 broker.shard(),
                 options,
                 broker.membership().locks()::isHeldBy,
                 broker.traffic()::stored,
-                broker::isOutsidePartitionMap);
+                broker::isOutsidePartitionMap,
+                duplicates);
     }
 
     /** @param consumesInOrder tests whether a group is currently consuming in order */
     public ProduceService(
             Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
-        this(shard, options, consumesInOrder, listener, topic -> false);
+        this(shard, options, consumesInOrder, listener, topic -> false, DuplicateLookup.NONE);
     }
 
     private ProduceService(
@@ -78,7 +83,9 @@ public final class ProduceService {
             ProduceOptions options,
             Predicate<String> consumesInOrder,
             StoredListener listener,
-            Predicate<String> isOutsidePartitionMap) {
+            Predicate<String> isOutsidePartitionMap,
+            DuplicateLookup duplicates) {
+        this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
         this.shard = shard;
         this.options = options;
@@ -149,10 +156,8 @@ public final class ProduceService {
 
     /** Commits or rolls back a half message. The first decision wins. */
     public void endTransaction(Client client, TransactionEnd end, Callback<TransactionEnd> callback) {
-        Principal principal = client.principal();
-        principal.requireAuthenticated();
-        Predicate<String> mayDecide = principal.mayUseAll() ? null : principal::maySend;
-        client.submit(shard.transactions().end(end, mayDecide, new LoopCallback<>(client, callback)), callback);
+        client.principal().requireAuthenticated();
+        new TransactionEnding(shard.transactions(), duplicates, client, end, callback).start();
     }
 
     private @Nullable Topic topic(String name) {
@@ -200,7 +205,7 @@ public final class ProduceService {
         } else if (properties.isCancelling() && properties.isTimed()) {
             cancel(request, writer, nowMs);
         } else {
-            submit(placement.place(request, writer, nowMs), nowMs);
+            submit(produceRequest, placement.place(request, writer, nowMs), nowMs);
         }
     }
 
@@ -214,6 +219,7 @@ public final class ProduceService {
         } else {
             writer.redirectTo(deadLetters.name());
             submit(
+                    produceRequest,
                     placement.immediate(
                             new Request(request.client(), request.callback(), deadLetters, 0, request.kind(), nowMs),
                             writer),
@@ -291,6 +297,7 @@ public final class ProduceService {
         }
         Request first = Objects.requireNonNull(request);
         submit(
+                produceRequest,
                 produceRequest.isAppend()
                         ? placement.producerBatch(first, messages, ids, timers, produceRequest.sequence())
                         : placement.batch(first, messages, ids, sendHashes),
@@ -331,13 +338,23 @@ public final class ProduceService {
         return Math.min(recordBytes, shard.limits().commandBytesMax());
     }
 
-    private void submit(SendCommand command, long nowMs) {
+    private void submit(ProduceRequest produceRequest, SendCommand command, long nowMs) {
         String problem = command.problem(shard.limits());
         if (problem != null) {
             throw new RejectedException(ErrorCode.TOO_LARGE, problem);
         }
         Client client = command.request().client();
-        if (!client.submit(command)) {
+        Topic topic = command.request().topic();
+        // An atomic request comes from the server itself. Its ids are new, and it must keep its order with other
+        // writes.
+        if (duplicates.isNeeded(client, topic) && !(produceRequest instanceof AtomicProduceRequest)) {
+            ProduceCallback callback = command.request().callback();
+            duplicates.find(
+                    client, topic.name(), command.deduplicatedIds(), command.heldBytes(), callback.after(found -> {
+                        command.setOriginalsInOtherShards(found);
+                        client.submit(command, callback);
+                    }));
+        } else if (!client.submit(command)) {
             throw RejectedException.busy();
         }
         client.onSent(command.count(), command.heldBytes(), nowMs);

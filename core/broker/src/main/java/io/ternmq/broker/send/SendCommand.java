@@ -7,17 +7,23 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.OtherShardOriginal;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.record.DeduplicationEntry;
+import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
+import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +34,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     private final @Nullable TimerKey timer;
     private final @Nullable DuplicateDetectingRule once;
     private final @Nullable ProducerBatchRule batch;
+    private final @Nullable DeduplicationRule window;
     private int uniqueKeyIndex;
     private int uniqueKeyLength;
     private @Nullable RejectedException rejection;
@@ -63,6 +70,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         this.timer = timer;
         this.once = rule instanceof DuplicateDetectingRule given ? given : null;
         this.batch = rule instanceof ProducerBatchRule given ? given : null;
+        this.window = (batch == null ? rule : batch.inner()) instanceof DeduplicationRule given ? given : null;
     }
 
     /** Sets the location of a single message's unique key. */
@@ -70,6 +78,22 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         uniqueKeyIndex = index;
         uniqueKeyLength = length;
         return this;
+    }
+
+    /** Returns the ids that the topic's deduplication window applies to. */
+    List<MessageId> deduplicatedIds() {
+        return window == null ? List.of() : window.ids();
+    }
+
+    void setOriginalsInOtherShards(Map<MessageId, OtherShardOriginal> found) {
+        if (window != null) {
+            window.setOriginalsInOtherShards(found);
+        }
+    }
+
+    @Override
+    public @Nullable OtherBroker otherBroker(int i) {
+        return once == null ? null : once.otherBrokerOf(i);
     }
 
     Request request() {
@@ -160,9 +184,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     @Override
     public @Nullable String recallHandle(String brokerName) {
         TimerKey key = storedTimer();
+        OtherBroker other = otherBroker(0);
         return key == null || key.uniqueKey().isEmpty() || Names.isRetryTopic(key.topic())
                 ? null
-                : new RecallHandle(brokerName, key).encode();
+                : new RecallHandle(other == null ? brokerName : other.name(), key).encode();
     }
 
     private @Nullable TimerKey storedTimer() {

@@ -23,6 +23,7 @@ import io.ternmq.protocol.request.RejectedException;
 final class BrokerServices {
     private static final PerShard<BrokerServices> INSTANCES = new PerShard<>(BrokerServices::new);
 
+    final ShardDuplicates duplicates;
     final ProduceService produce;
     final RecallService recalls;
     final SendBackService sendBacks;
@@ -34,7 +35,8 @@ final class BrokerServices {
 
     private BrokerServices(LocalShard shard) {
         Broker broker = shard.broker();
-        this.produce = new ProduceService(broker, shard.identity().produceOptions());
+        this.duplicates = new ShardDuplicates(shard);
+        this.produce = new ProduceService(broker, shard.identity().produceOptions(), duplicates);
         this.recalls = new RecallService(broker, shard.identity().brokerName());
         this.sendBacks = new SendBackService(broker);
         this.rules = new ConsumerRules(broker, shard.identity().creation());

@@ -73,6 +73,7 @@ public final class Messaging {
     public static void register(Node node) {
         node.register(
                 StoreMessages.class,
+                FindDuplicates.class,
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
                 AwaitDeliverable.class,

@@ -2,6 +2,7 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,26 @@ import org.jspecify.annotations.Nullable;
  * @param receipts in the order of the messages
  */
 public record Sent(String broker, List<Receipt> receipts) {
-    /** @param recallHandle recalls a timed message; null for other messages */
+    /**
+     * @param recallHandle recalls a timed message; null for other messages
+     * @param otherBroker the shard that has the message, if it is a duplicate of one in another shard
+     */
     public record Receipt(
-            String id, int partition, long offset, @Nullable String recallHandle) {}
+            String id,
+            int partition,
+            long offset,
+            @Nullable String recallHandle,
+            @Nullable String otherBroker) {
+
+        public Receipt(String id, int partition, long offset, @Nullable String recallHandle) {
+            this(id, partition, offset, recallHandle, null);
+        }
+    }
+
+    /** Returns the shard that has the receipt's message. */
+    public String brokerOf(Receipt receipt) {
+        return Objects.requireNonNullElse(receipt.otherBroker(), broker);
+    }
 
     public static Sent of(String broker, StoredMessages stored) {
         MessageRecord record = new MessageRecord();
@@ -24,11 +42,13 @@ public record Sent(String broker, List<Receipt> receipts) {
         String recallHandle = stored.recallHandle(broker);
         for (int i = 0; i < stored.count(); i++) {
 
+            OtherBroker other = stored.otherBroker(i);
             receipts.add(new Receipt(
                     Objects.requireNonNullElse(stored.record(i, record).property(PropertyNames.UNIQUE_KEY), ""),
                     stored.queueId(i),
                     stored.offset(i),
-                    recallHandle));
+                    recallHandle,
+                    other == null ? null : other.name()));
         }
         return new Sent(broker, receipts);
     }

@@ -44,6 +44,11 @@ public interface StoredMessages {
         return true;
     }
 
+    /** Returns the shard that has the i-th message, if the message is a duplicate of one in another shard. */
+    default @Nullable OtherBroker otherBroker(int i) {
+        return null;
+    }
+
     int uniqueKeyIndex();
 
     /** Returns the length of a single message's unique key; 0 for a batch. */

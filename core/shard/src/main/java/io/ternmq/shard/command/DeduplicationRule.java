@@ -5,14 +5,18 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.FirstSendNoted;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.state.DeduplicationTable;
 import io.ternmq.shard.state.HeapBytes;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,7 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
      */
     private final Map<MessageId, DeduplicationEntry> inThisCommand = new HashMap<>();
 
+    private Map<MessageId, OtherShardOriginal> inOtherShards = Map.of();
     private int next;
 
     /**
@@ -50,14 +55,34 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
         this.originals = new @Nullable DeduplicationEntry[ids.length];
     }
 
-    /** Returns the rule for a message that the broker itself produces. */
-    public static AppendRule of(Topic topic, int queueId, EncodedMessage message) {
+    /** Returns the id by which the message is deduplicated; null if it has none, or if the topic has no window. */
+    public static @Nullable MessageId idOf(Topic topic, EncodedMessage message) {
         String key = topic.deduplicationMs() == 0
                 ? null
                 : new MessageRecord()
                         .wrap(message.buffer(), message.index(), message.length())
                         .property(PropertyNames.UNIQUE_KEY);
-        return key == null ? NONE : new DeduplicationRule(NONE, topic, queueId, MessageId.of(topic.name(), key));
+        return key == null ? null : MessageId.of(topic.name(), key);
+    }
+
+    /** Returns the first message that this shard has stored with the id within the topic's window, or null. */
+    public static @Nullable DeduplicationEntry find(Decision decision, Topic topic, MessageId id) {
+        return decision.state().deduplication().get(topic.name(), id, decision.nowMs() - topic.deduplicationMs());
+    }
+
+    public List<MessageId> ids() {
+        return Arrays.stream(ids).filter(Objects::nonNull).toList();
+    }
+
+    /** Makes duplicates of the messages that other shards have stored. Call before the command is submitted. */
+    public void setOriginalsInOtherShards(Map<MessageId, OtherShardOriginal> found) {
+        inOtherShards = found;
+    }
+
+    @Override
+    public @Nullable OtherBroker otherBrokerOf(int i) {
+        OtherShardOriginal other = originals[i] == null ? null : inOtherShards.get(ids[i]);
+        return other == null ? null : other.broker();
     }
 
     @Override
@@ -110,10 +135,9 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
     }
 
     private @Nullable DeduplicationEntry first(MessageId id, Decision decision) {
-        DeduplicationEntry earlier = inThisCommand.get(id);
-        return earlier == null
-                ? decision.state().deduplication().get(topic.name(), id, decision.nowMs() - topic.deduplicationMs())
-                : earlier;
+        OtherShardOriginal other = inOtherShards.get(id);
+        DeduplicationEntry earlier = other == null ? inThisCommand.get(id) : other.entry();
+        return earlier == null ? find(decision, topic, id) : earlier;
     }
 
     @Override

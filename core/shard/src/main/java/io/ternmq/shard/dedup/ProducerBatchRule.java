@@ -45,6 +45,11 @@ public final class ProducerBatchRule implements AppendRule {
         this.count = count;
     }
 
+    /** Returns the rule that is applied unless the batch is repeated. */
+    public AppendRule inner() {
+        return rule;
+    }
+
     /** Returns the offset of the first message, or {@link #NO_OFFSET}. Valid once the command has completed. */
     public long baseOffset() {
         return baseOffset;
@@ -85,6 +90,9 @@ public final class ProducerBatchRule implements AppendRule {
     }
 
     private boolean isInPartition(int i, EncodedMessage message) {
+        if (rule instanceof DuplicateDetectingRule once && once.otherBrokerOf(i) != null) {
+            return false;
+        }
         DeduplicationEntry original = rule instanceof DuplicateDetectingRule once ? once.originalOf(i) : null;
         return original == null ? rule.dueMs(message) == 0 : original.dueMs() == 0 && original.queueId() == queueId;
     }

@@ -2,6 +2,7 @@ package io.ternmq.shard.transaction;
 
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.DeletedTopics;
@@ -12,6 +13,7 @@ import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfDecided;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.record.MessageId;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +26,21 @@ import org.jspecify.annotations.Nullable;
 final class EndTransaction extends OutcomeCommand<TransactionEnd> {
     private final TransactionEnd end;
     private final @Nullable Predicate<String> mayDecide;
+    private final CommitGuard guard;
     private final HalfMessageCopier copier;
     private final long checkIntervalMs;
 
     EndTransaction(
             TransactionEnd end,
             @Nullable Predicate<String> mayDecide,
+            CommitGuard guard,
             HalfMessageCopier copier,
             long checkIntervalMs,
             Outcome<TransactionEnd> outcome) {
         super(outcome);
         this.end = end;
         this.mayDecide = mayDecide;
+        this.guard = guard;
         this.copier = copier;
         this.checkIntervalMs = checkIntervalMs;
     }
@@ -127,8 +132,13 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
             return;
         }
         int queueNo = topic.queueNo(copy.queueId());
-        if (decision.admitsWrite(this, topic.isCompacted() ? message.logBytesIn(queueNo) : message.logBytes())) {
-            DeduplicationRule.of(topic, copy.queueId(), message).append(message, queueNo, decision);
+        MessageId id = DeduplicationRule.idOf(topic, message);
+        CommitGuard.Action action = id == null ? CommitGuard.Action.STORE : guard.beforeCommit(topic, id);
+        if (action != CommitGuard.Action.DEFER
+                && decision.admitsWrite(this, topic.isCompacted() ? message.logBytesIn(queueNo) : message.logBytes())) {
+            if (action == CommitGuard.Action.STORE) {
+                new DeduplicationRule(AppendRule.NONE, topic, copy.queueId(), id).append(message, queueNo, decision);
+            }
             decision.append(new HalfDecided(half.id(), HalfDecided.Fate.COMMITTED));
         }
     }

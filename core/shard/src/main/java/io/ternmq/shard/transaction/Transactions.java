@@ -82,7 +82,7 @@ public final class Transactions {
 
     /** Returns a command that ends a transaction. Thread-safe. */
     public Command end(TransactionEnd end, Outcome<TransactionEnd> outcome) {
-        return end(end, null, outcome);
+        return end(end, null, CommitGuard.NONE, outcome);
     }
 
     /**
@@ -90,8 +90,12 @@ public final class Transactions {
      *
      * @param mayDecide tests the message's destination topic; null to allow all
      */
-    public Command end(TransactionEnd end, @Nullable Predicate<String> mayDecide, Outcome<TransactionEnd> outcome) {
-        return new EndTransaction(end, mayDecide, copier, settings.checkIntervalMs(), outcome);
+    public Command end(
+            TransactionEnd end,
+            @Nullable Predicate<String> mayDecide,
+            CommitGuard guard,
+            Outcome<TransactionEnd> outcome) {
+        return new EndTransaction(end, mayDecide, guard, copier, settings.checkIntervalMs(), outcome);
     }
 
     /** Sets how checks are sent to producers. Thread-safe. */

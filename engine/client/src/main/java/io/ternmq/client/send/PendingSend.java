@@ -10,6 +10,7 @@ import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +84,7 @@ abstract class PendingSend extends Request {
         SendReceipt receipt;
         try {
             receipt = encoded.receipt(
-                    response.getInt("queueId"),
-                    response.getLong("queueOffset"),
-                    Optional.ofNullable(response.get("recallHandle")));
+                    StoredOffset.of(response, 1).get(0), Optional.ofNullable(response.get("recallHandle")));
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;

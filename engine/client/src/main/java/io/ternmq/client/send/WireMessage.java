@@ -2,6 +2,7 @@ package io.ternmq.client.send;
 
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
+import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.Optional;
 
 /**
@@ -28,15 +29,17 @@ public record WireMessage(
         return HELD_FIXED_BYTES + bytes();
     }
 
-    SendReceipt receipt(int queueId, long offset, Optional<String> recallHandle) {
-        return receipt(id, queueId, offset, recallHandle);
+    SendReceipt receipt(StoredOffset place, Optional<String> recallHandle) {
+        return receipt(id, place, recallHandle);
     }
 
     /** Returns a receipt for the message with the given id, which was sent to the same partition as this one. */
-    SendReceipt receipt(String otherId, int queueId, long offset, Optional<String> recallHandle) {
-        Partition stored =
-                queueId == partition.id() ? partition : new Partition(partition.topic(), partition.broker(), queueId);
-        return new SendReceipt(otherId, stored, offset, recallHandle);
+    SendReceipt receipt(String otherId, StoredOffset place, Optional<String> recallHandle) {
+        boolean isSameBroker = place.broker().isEmpty();
+        Partition stored = isSameBroker && place.queueId() == partition.id()
+                ? partition
+                : new Partition(partition.topic(), isSameBroker ? partition.broker() : place.broker(), place.queueId());
+        return new SendReceipt(otherId, stored, place.offset(), recallHandle);
     }
 
     int bytes() {

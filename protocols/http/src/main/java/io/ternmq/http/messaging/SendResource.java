@@ -181,7 +181,7 @@ public final class SendResource {
                 messages);
         Consumer<Sent> respond = sent -> {
             List<Receipt> receipts = sent.receipts().stream()
-                    .map(stored -> Receipt.of(topic, stored, shards.shown(sent.broker())))
+                    .map(stored -> Receipt.of(topic, stored, shards.shown(sent.brokerOf(stored))))
                     .toList();
             call.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
         };

@@ -8,9 +8,11 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.StoredOffset;
 import io.ternmq.remoting.connection.ShardAddressing;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -58,11 +60,7 @@ final class ResponseConverter {
         }
         switch (request) {
             case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE -> {
-                fields.computeIfPresent("msgId", (name, ids) -> messageIds(ids, shard, idHost));
-                if (merged != null) {
-                    fields.computeIfPresent(
-                            "queueId", (name, id) -> Integer.toString(merged.partition(shard, Integer.parseInt(id))));
-                }
+                sendResult(fields, shard, merged, idHost);
             }
             case RequestCode.PULL_MESSAGE,
                     RequestCode.LITE_PULL_MESSAGE,
@@ -73,6 +71,29 @@ final class ResponseConverter {
             default -> {}
         }
         return isMerged && FanOut.listsQueues(request) ? mergeQueues(response, shard) : response;
+    }
+
+    /** The ids of duplicates may refer to other shards than the one that responds. */
+    private void sendResult(Map<String, String> fields, int shard, @Nullable PartitionMap merged, HostAddress host) {
+        String ids = fields.get("msgId");
+        String storedBy = fields.get(StoredOffset.BROKERS_FIELD);
+        int firstShard = shard;
+        if (ids != null && storedBy != null) {
+            String[] each = ids.split(",", -1);
+            List<Integer> shards = StoredOffset.parseBrokers(storedBy, each.length).stream()
+                    .map(broker -> broker.isEmpty() ? shard : dialer.shardOf(broker))
+                    .toList();
+            Arrays.setAll(each, i -> messageIds(each[i], shards.get(i), host));
+            fields.put("msgId", String.join(",", each));
+            firstShard = shards.get(0);
+        } else if (ids != null) {
+            fields.put("msgId", messageIds(ids, shard, host));
+        }
+        String queueId = fields.get("queueId");
+        if (merged != null && queueId != null) {
+            int owner = merged.hasShard(firstShard) ? firstShard : shard;
+            fields.put("queueId", Integer.toString(merged.partition(owner, Integer.parseInt(queueId))));
+        }
     }
 
     /** Converts a shard's request to the client, and takes ownership of its body. */

@@ -2,6 +2,7 @@ package io.ternmq.remoting.send;
 
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.StoredMessages;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -22,7 +23,8 @@ final class MessageIdWriter {
             if (i > 0) {
                 buffer.putByte(at++, (byte) ',');
             }
-            at += OffsetMessageId.encode(storeHost, stored.position(i), buffer, at);
+            OtherBroker other = stored.otherBroker(i);
+            at += OffsetMessageId.encode(other == null ? storeHost : other.storeHost(), stored.position(i), buffer, at);
         }
         return at;
     }

@@ -7,9 +7,12 @@ import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.remoting.connection.Exchange;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +58,8 @@ final class SendResponder implements ProduceCallback {
                         PropertyNames.DEFAULT_REGION) // Without this field, clients do not send message traces.
                 .field(PropertyNames.TRACE_ON, "true")
                 .field("recallHandle", stored.recallHandle(brokerName))
-                .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored));
+                .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored))
+                .field(StoredOffset.BROKERS_FIELD, otherBrokers(stored));
         if (stored.uniqueKeyLength() > 0) {
             response.field("transactionId", stored.buffer(0), stored.uniqueKeyIndex(), stored.uniqueKeyLength());
         }
@@ -71,6 +75,21 @@ final class SendResponder implements ProduceCallback {
         return StoredOffset.format(IntStream.range(0, stored.count())
                 .mapToObj(i -> new StoredOffset(stored.queueId(i), stored.offset(i)))
                 .toList());
+    }
+
+    private static @Nullable String otherBrokers(StoredMessages stored) {
+        String[] names = null;
+        for (int i = 0; i < stored.count(); i++) {
+            OtherBroker other = stored.otherBroker(i);
+            if (other != null) {
+                if (names == null) {
+                    names = new String[stored.count()];
+                    Arrays.fill(names, "");
+                }
+                names[i] = other.name();
+            }
+        }
+        return names == null ? null : StoredOffset.formatBrokers(List.of(names));
     }
 
     @Override

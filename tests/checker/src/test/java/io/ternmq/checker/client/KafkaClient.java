@@ -71,8 +71,7 @@ public final class KafkaClient implements Client {
 
     @Override
     public Receipt send(Outgoing message) throws Exception {
-        // Each shard deduplicates on its own, and the key selects the shard.
-        String key = message.orderingKey().isEmpty() ? message.id() : message.orderingKey();
+        String key = message.orderingKey().isEmpty() ? null : message.orderingKey();
         var record = new ProducerRecord<>(message.topic(), key, message.body());
         if (message.id() != null) {
             record.headers().add("tern-id", message.id().getBytes(UTF_8));

@@ -95,6 +95,17 @@ class RuleTest {
                                 .during(Type.FAULT, t -> t.send("a", OK))
                                 .read("a", "a")),
                 row(
+                        Rule.DUPLICATES,
+                        "a deduplicated id is stored in two shards",
+                        s -> s.topic(Trait.DEDUPLICATED)
+                                .send("a", OK)
+                                .send("b", OK)
+                                .readShards("a", "b"),
+                        s -> s.topic(Trait.DEDUPLICATED)
+                                .send("a", OK)
+                                .send("a", OK)
+                                .readShards("a", "a")),
+                row(
                         Rule.DELETION,
                         "a purged message reappears",
                         s -> s.send("a", OK).add(Type.PURGE, UNKNOWN).read("a"),

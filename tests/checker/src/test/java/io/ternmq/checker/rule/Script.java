@@ -135,6 +135,16 @@ final class Script {
         return readTable(TOPIC, ids);
     }
 
+    /** The final read of the topic, with one id in each shard. */
+    Script readShards(String... ids) {
+        String key = "read " + nowMicros;
+        add(operation(Type.READ).key(key).value(1), Outcome.OK);
+        for (int shard = 0; shard < ids.length; shard++) {
+            add(operation(Type.STORED).key(key).id(ids[shard]).at("shard-" + shard + "/0", 0), Outcome.OK);
+        }
+        return this;
+    }
+
     Script readTable(String name, String... ids) {
         String key = "read " + nowMicros;
         add(operation(Type.READ).topic(name).key(key).value(1), Outcome.OK);

@@ -143,23 +143,28 @@ final class StorageRules {
                         .map(message -> Violation.of("the offset of a receipt holds another message", send, message)));
     }
 
-    /** Each shard detects duplicates on its own, and resending a dead letter may store the message again. */
+    /** Copies count across all shards. Resending a dead letter may store the message again. */
     static Stream<Violation> duplicates(History history) {
         return finalReads(history)
-                .flatMap(
-                        read -> history.results(read).stream()
-                                .collect(groupingBy(stored -> stored.shard() + stored.id()))
-                                .values()
-                                .stream())
+                .flatMap(read -> history.results(read).stream().collect(groupingBy(Operation::id)).values().stream())
                 .filter(copies -> copies.size() > 1)
                 .filter(copies ->
                         history.ofMessage(Type.DEAD_LETTER, copies.get(0).id()).isEmpty())
-                .filter(copies -> !mayBeRetried(history, copies))
+                .filter(copies -> !mayBeRetried(history, copies) && !mayPrecedeUpgrade(history, copies))
                 .map(copies -> Violation.of(
                         "a message is stored twice",
                         history.sendsOf(copies.get(0).id()),
                         copies.get(0),
                         copies.get(1)));
+    }
+
+    /** In the released version, each shard detects duplicates on its own. */
+    private static boolean mayPrecedeUpgrade(History history, List<Operation> copies) {
+        return copies.stream().map(Operation::shard).distinct().count() == copies.size()
+                && history.stream(Type.FAULT)
+                        .filter(fault -> fault.key().equalsIgnoreCase("upgrade"))
+                        .anyMatch(upgrade -> history.sendsOf(copies.get(0).id()).stream()
+                                .anyMatch(send -> send.startMicros() < upgrade.endMicros()));
     }
 
     private static boolean mayBeRetried(History history, List<Operation> copies) {
