@@ -231,6 +231,15 @@ public final class Authentication implements Authenticator {
         return clock.time() < token.expiresMs() && settings.apply(token.key()) != null;
     }
 
+    /** Returns whether the user exists and has this secret; null stands for none. This is not throttled like a login. */
+    public boolean hasSecret(String name, @Nullable String secret) {
+        String text = settings.apply(Account.key(name));
+        return text != null
+                && Secrets.areEqual(
+                        secret(Account.parse(name, text)),
+                        secret == null ? new byte[0] : secret.getBytes(StandardCharsets.UTF_8));
+    }
+
     boolean exists(String name) {
         return settings.apply(Account.key(name)) != null;
     }

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.LocalShard;
@@ -62,6 +63,26 @@ public final class ShardPortAdmin {
 
     public String brokerName() {
         return shard.identity().brokerName();
+    }
+
+    public boolean hasSeveralShards() {
+        return shard.node().router().count() > 1;
+    }
+
+    /**
+     * Returns where to change a topic or group that all shards share. RocketMQ's tools send such a change to one broker
+     * or to each, and it must reach the metadata shard either way. A leader of an older version cannot be reached from
+     * here.
+     */
+    public AdminAreas definitions(ServerAdmin server) {
+        return shard.number() == 0 || shard.node().router().metadata().isLeaderOutdated()
+                ? server.shard(brokerName())
+                : server;
+    }
+
+    /** Returns whether this is the user's secret. Only for a caller that may change the user. */
+    public boolean hasSecret(String user, @Nullable String secret) {
+        return shard.node().authentication().hasSecret(user, secret);
     }
 
     /**

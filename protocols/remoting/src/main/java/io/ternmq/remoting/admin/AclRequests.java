@@ -5,6 +5,7 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -14,8 +15,13 @@ import io.ternmq.remoting.body.UserRow;
 import io.ternmq.remoting.connection.Exchange;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Handles RocketMQ's user and ACL requests. Passwords are accepted but never returned. */
+/**
+ * Handles RocketMQ's user and ACL requests. Passwords are accepted but never returned. With several shards, a request
+ * whose effect is already there succeeds, because {@code mqadmin -c} repeats it for each shard.
+ */
 public final class AclRequests {
     private final AdminExchanges admin;
 
@@ -34,12 +40,38 @@ public final class AclRequests {
     private void putUser(Exchange exchange, RemotingFrame request, AccountAdmin.Mode mode) {
         String name = request.getRequired("username");
         AccountChange change = UserRow.parse(request.body()).change();
-        admin.change(exchange, server -> server.accounts().put(name, change, mode));
+        admin.updateServer(exchange, server -> {
+            try {
+                AccountView unused = server.accounts().put(name, change, mode);
+            } catch (AdminException rejection) {
+                boolean mayBeRepeated = mode == AccountAdmin.Mode.CREATE
+                        && rejection.kind() == AdminException.Kind.INVALID
+                        && admin.port().hasSeveralShards();
+                if (!mayBeRepeated || !isCreated(server.accounts(), name, change)) {
+                    throw rejection;
+                }
+            }
+        });
+    }
+
+    private boolean isCreated(AccountAdmin accounts, String name, AccountChange change) {
+        AccountView user = AdminExchanges.find(() -> accounts.get(name));
+        return user != null
+                && user.role() == Objects.requireNonNullElse(change.role(), Role.APPLICATION)
+                && user.enabled() == Objects.requireNonNullElse(change.enabled(), true)
+                && admin.port().hasSecret(name, change.secret());
+    }
+
+    private void delete(Exchange exchange, Function<AccountAdmin, AccountView> deletion) {
+        admin.updateServer(exchange, server -> {
+            Supplier<AccountView> call = () -> deletion.apply(server.accounts());
+            AccountView unused = admin.port().hasSeveralShards() ? AdminExchanges.find(call) : call.get();
+        });
     }
 
     public void deleteUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
-        admin.change(exchange, server -> server.accounts().delete(name));
+        delete(exchange, accounts -> accounts.delete(name));
     }
 
     public void getUser(Exchange exchange, RemotingFrame request) {
@@ -82,11 +114,11 @@ public final class AclRequests {
         String name = AclBody.user(request.getRequired("subject"));
         String resource = text(request, "resource");
         AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
-        admin.change(
+        delete(
                 exchange,
-                server -> resource.isEmpty()
-                        ? server.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE)
-                        : server.accounts().revoke(name, AclBody.subject(resource)));
+                accounts -> resource.isEmpty()
+                        ? accounts.put(name, nothingGranted, AccountAdmin.Mode.CHANGE)
+                        : accounts.revoke(name, AclBody.subject(resource)));
     }
 
     public void getAcl(Exchange exchange, RemotingFrame request) {

@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.admin.ShardPortAdmin;
 import io.ternmq.node.admin.local.ShardDiagnostics;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.JsonBody;
@@ -63,9 +64,9 @@ public final class AdminExchanges {
         updateServer(exchange, server -> request.accept(server.shard(admin.brokerName())));
     }
 
-    /** Like {@link #updateServer}, for a request that returns a result. The result is discarded. */
-    void change(Exchange exchange, Function<ServerAdmin, ?> request) {
-        onServer(exchange, request, result -> exchange.succeed());
+    /** Returns where to change the topic. Each shard defines its own retry, dead-letter and system topics. */
+    AdminAreas ownerOfTopic(ServerAdmin server, String topic) {
+        return Names.isShardedTopic(topic) ? admin.definitions(server) : server.shard(admin.brokerName());
     }
 
     void updateServer(Exchange exchange, Consumer<ServerAdmin> request) {

@@ -50,11 +50,10 @@ public final class GroupRequests {
 
     /** Applies the settings of each group in order. The first rejection becomes the response. */
     private void put(Exchange exchange, List<GroupRow> rows) {
-        admin.update(
-                exchange,
-                shard -> rows.forEach(row -> shard.groups()
-                        .replace(settings(
-                                row, AdminExchanges.find(() -> shard.groups().settings(row.name()))))));
+        admin.updateServer(exchange, server -> {
+            GroupAdmin groups = admin.port().definitions(server).groups();
+            rows.forEach(row -> groups.replace(settings(row, AdminExchanges.find(() -> groups.settings(row.name())))));
+        });
     }
 
     private static GroupAdmin.Settings settings(GroupRow row, GroupAdmin.@Nullable Settings existing) {
@@ -76,7 +75,8 @@ public final class GroupRequests {
     public void delete(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("groupName");
         boolean withOffsets = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
-        admin.update(exchange, shard -> shard.groups().remove(group, withOffsets));
+        admin.updateServer(
+                exchange, server -> admin.port().definitions(server).groups().remove(group, withOffsets));
     }
 
     public void get(Exchange exchange, RemotingFrame request) {

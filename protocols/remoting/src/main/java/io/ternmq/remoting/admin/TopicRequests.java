@@ -52,14 +52,15 @@ public final class TopicRequests {
 
     /** Applies the settings of each topic in order. The first rejection becomes the response. */
     private void put(Exchange exchange, List<TopicRow> rows) {
-        admin.update(
+        admin.updateServer(
                 exchange,
-                shard -> rows.forEach(row -> {
+                server -> rows.forEach(row -> {
+                    AdminAreas owner = admin.ownerOfTopic(server, row.name());
                     TopicAdmin.Settings existing =
-                            AdminExchanges.find(() -> shard.topics().settings(row.name()));
+                            AdminExchanges.find(() -> owner.topics().settings(row.name()));
                     Map<String, String> attributes = AttributeChanges.apply(
                             existing == null ? Map.of() : existing.attributes(), row.attributes());
-                    shard.topics()
+                    owner.topics()
                             .replace(new TopicAdmin.Settings(
                                     row.name(),
                                     row.readQueues(),
@@ -73,7 +74,8 @@ public final class TopicRequests {
     /** Deletes a topic if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        admin.update(exchange, shard -> shard.topics().remove(topic));
+        admin.updateServer(
+                exchange, server -> admin.ownerOfTopic(server, topic).topics().remove(topic));
     }
 
     public void get(Exchange exchange, RemotingFrame request) {

@@ -364,6 +364,30 @@ class MqAdminTest {
     }
 
     @Test
+    void usersAreManagedThroughAllShardsAtOnce(@TempDir Path home) throws Exception {
+        try (ServerProcess server = ServerProcess.start(Map.of("access", "required", "server.shards", "2"))) {
+            Properties kept = server.properties("admin.credentials");
+            Files.createDirectories(home.resolve("conf"));
+            Files.writeString(
+                    home.resolve("conf").resolve("tools.yml"),
+                    "accessKey: " + kept.getProperty("user") + "\nsecretKey: " + kept.getProperty("secret") + "\n");
+            try (MqAdmin admin = MqAdmin.start(server.address(), home)) {
+                String all = "DefaultCluster";
+                assertThat(admin.run("createUser", "-c", all, "-u", "shop", "-p", "shops-password", "-t", "Normal"))
+                        .contains("success")
+                        .doesNotContain("Exception");
+                assertThat(admin.run("createUser", "-c", all, "-u", "shop", "-p", "other-password", "-t", "Normal"))
+                        .contains("does not exist yet")
+                        .doesNotContain("success");
+                assertThat(admin.run("deleteUser", "-c", all, "-u", "shop"))
+                        .contains("success")
+                        .doesNotContain("Exception");
+                assertThat(admin.run("listUser", "-b", server.address())).doesNotContain("shop");
+            }
+        }
+    }
+
+    @Test
     void aServerIsDrainedByTakingItsWritePermission() throws Exception {
         try (ServerProcess server = ServerProcess.start(Map.of());
                 MqAdmin mqAdmin = MqAdmin.start(server.address())) {
