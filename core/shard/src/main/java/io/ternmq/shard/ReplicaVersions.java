@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.state.Settings;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.nio.ByteBuffer;
  * A committer that remembers that all replicas are upgraded, so that a new leader knows it even if a replica is down.
  * The fact is an ordinary setting, which older versions replicate.
  */
-final class ReplicaVersions implements EntryCommitter {
+public final class ReplicaVersions implements EntryCommitter {
     private static final SettingKey KEY = new SettingKey(SettingKey.CLUSTER, "upgraded");
 
     /** The value names a feature level, so that a later format can store a higher one. */
@@ -22,6 +23,11 @@ final class ReplicaVersions implements EntryCommitter {
     ReplicaVersions(EntryCommitter committer, Settings settings) {
         this.committer = committer;
         this.isStored = settings.get(KEY) != null;
+    }
+
+    /** Returns whether the shard with this catalog has stored that all its replicas are upgraded. */
+    public static boolean areUpgraded(Catalog catalog) {
+        return catalog.setting(KEY) != null;
     }
 
     @Override

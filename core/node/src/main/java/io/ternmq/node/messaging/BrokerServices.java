@@ -25,6 +25,7 @@ final class BrokerServices {
 
     final ShardDuplicates duplicates;
     final ProduceService produce;
+    final TopicCreations creations;
     final RecallService recalls;
     final SendBackService sendBacks;
     final ConsumerRules rules;
@@ -37,6 +38,7 @@ final class BrokerServices {
         Broker broker = shard.broker();
         this.duplicates = new ShardDuplicates(shard);
         this.produce = new ProduceService(broker, shard.identity().produceOptions(), duplicates);
+        this.creations = new TopicCreations(shard, produce);
         this.recalls = new RecallService(broker, shard.identity().brokerName());
         this.sendBacks = new SendBackService(broker);
         this.rules = new ConsumerRules(broker, shard.identity().creation());

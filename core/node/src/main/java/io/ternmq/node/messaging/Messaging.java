@@ -73,6 +73,7 @@ public final class Messaging {
     public static void register(Node node) {
         node.register(
                 StoreMessages.class,
+                TopicCreations.CreateTopicForSend.class,
                 FindDuplicates.class,
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
@@ -126,7 +127,7 @@ public final class Messaging {
 
     /** Stores the messages in this shard. The request's buffers may be reused once this returns. */
     public void send(Caller caller, LocalShard shard, ProduceRequest request, ProduceCallback callback) {
-        send(shard.client(caller), shard, request, callback);
+        BrokerServices.of(shard).creations.send(shard.client(caller), request, callback);
     }
 
     /** Stores the messages of a caller that is already bound to the shard, as in a {@link ShardRequest}. */

@@ -87,8 +87,7 @@ final class RoutedSend implements Callback<Sent> {
 
     private void storeIn(ShardHandle target) {
         shard = target;
-        // Only the metadata shard auto-creates the topic, unless the send names a shard. Another shard would create it
-        // with different settings.
+        // Another shard's rejection lets the send move on, instead of waiting there for the topic's creation.
         boolean mayCreate = send.profile().createsTopics() && (target.number() == 0 || send.broker() != null);
         var unused = target.call(caller, new StoreMessages(send, mayCreate), this);
     }

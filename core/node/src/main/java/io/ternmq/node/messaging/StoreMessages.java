@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Sent> callback) {
-        BrokerServices.of(shard).produce.send(client, new Cursor(), new ProduceCallback() {
+        BrokerServices.of(shard).creations.send(client, new Cursor(), new ProduceCallback() {
             @Override
             public void onSuccess(StoredMessages stored) {
                 callback.onSuccess(Sent.of(shard.identity().brokerName(), stored));

@@ -5,11 +5,15 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.shard.ReplicaVersions;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -38,6 +42,7 @@ public final class TopicRoutes {
     private final ShardIdentity identity;
     private final Broker broker;
     private final ShardedTopics topics;
+    private final ShardRouter router;
 
     /**
      * A topic's partitions in one shard.
@@ -71,6 +76,7 @@ public final class TopicRoutes {
         this.number = shard.number();
         this.identity = shard.identity();
         this.broker = shard.broker();
+        this.router = shard.node().router();
         this.topics = new ShardedTopics(broker);
     }
 
@@ -105,17 +111,21 @@ public final class TopicRoutes {
 
     /**
      * Returns the topic's routes in the other shards. All their retired partitions count as readable, even empty ones.
-     * Empty for the template topic, whose route is used only to auto-create topics.
+     * The template topic has the shards of a new topic, because clients select the first partitions from its route.
      */
     public List<ShardRoute> others(String name) {
-        if (name.equals(Names.TEMPLATE_TOPIC)) {
+        boolean isTemplate = name.equals(Names.TEMPLATE_TOPIC);
+        // A leader of an older version would create the topic in its own shard only.
+        if (isTemplate && (local(name) == null || !router.shards().stream().allMatch(TopicRoutes::isUpgraded))) {
             return List.of();
         }
-        PartitionMap map = partitionMap(name);
+        int newShardCount = isTemplate ? router.metadata().catalog().shardCount() : 0;
+        PartitionMap map = newShardCount > 0 ? PartitionMap.over(newShardCount) : partitionMap(name);
         List<ShardRoute> routes = new ArrayList<>();
         for (PeerShard shard : broker.peerShards()) {
-            TopicConfig config = topics.configIn(shard.catalog(), name);
-            Topic topic = shard.catalog().topic(name);
+            Catalog catalog = isTemplate ? broker.catalog() : shard.catalog();
+            TopicConfig config = topics.configIn(catalog, name);
+            Topic topic = catalog.topic(name);
             if (config != null && map.hasShard(shard.number())) {
                 routes.add(new ShardRoute(
                         shard.brokerName(),
@@ -130,6 +140,10 @@ public final class TopicRoutes {
             }
         }
         return routes;
+    }
+
+    private static boolean isUpgraded(ShardHandle shard) {
+        return !shard.isReplicated() || ReplicaVersions.areUpgraded(shard.catalog());
     }
 
     public PartitionMap partitionMap(String topic) {

@@ -1,6 +1,7 @@
 package io.ternmq.remoting.route;
 
 import io.ternmq.node.messaging.TopicRoutes;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -43,15 +44,20 @@ public final class RouteRequests {
                             List.of(placeholderQueues(exchange))));
             return;
         }
-        routes.whenReplicated(topic, exchange.connection(), () -> route(exchange, topic));
+        boolean isRocketMq = !request.getBoolean("acceptStandardJsonOnly", false); // TernMQ's client always sets it
+        routes.whenReplicated(topic, exchange.connection(), () -> route(exchange, topic, isRocketMq));
     }
 
-    private void route(Exchange exchange, String topic) {
+    private void route(Exchange exchange, String topic, boolean isRocketMq) {
         List<JsonBody> allQueues = new ArrayList<>();
         List<JsonBody> brokers = new ArrayList<>();
         TopicRoutes.ShardRoute local = routes.local(topic);
-        List<TopicRoutes.ShardRoute> others = isForTopicCreation(topic) ? List.of() : routes.others(topic);
         boolean isMerged = exchange.connection().mergedShardCount() > 0;
+        boolean isTemplate = topic.equals(Names.TEMPLATE_TOPIC);
+        List<TopicRoutes.ShardRoute> others =
+                isForTopicCreation(topic) || (isTemplate && isMerged) ? List.of() : routes.others(topic);
+        // RocketMQ's producers expect a new topic to have as many queues per broker name as the template can read.
+        boolean listsProxyReads = isTemplate && isRocketMq && !others.isEmpty();
         if (local == null && isForTopicCreation(topic)) {
             allQueues.add(placeholderQueues(exchange));
             brokers.add(broker(exchange));
@@ -64,9 +70,9 @@ public final class RouteRequests {
                     brokers);
         } else {
             if (local != null) {
-                addShard(exchange, local, routes.offersWrites(), allQueues, brokers);
+                addShard(exchange, local, routes.offersWrites(), listsProxyReads, allQueues, brokers);
             }
-            others.forEach(shard -> addShard(exchange, shard, true, allQueues, brokers));
+            others.forEach(shard -> addShard(exchange, shard, true, listsProxyReads, allQueues, brokers));
         }
         if (allQueues.isEmpty()) {
             exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
@@ -90,13 +96,15 @@ public final class RouteRequests {
             Exchange exchange,
             TopicRoutes.ShardRoute shard,
             boolean offersWrites,
+            boolean listsProxyReads,
             List<JsonBody> queues,
             List<JsonBody> brokers) {
         int permission = offersWrites ? shard.permission() : shard.permission() & ~TopicRoutes.WRITE;
         queues.add(queues(shard.brokerName(), shard.readableQueues(), shard.writeQueues(), permission));
         brokers.add(broker(exchange, shard.brokerName(), shard.address(), shard.followers()));
         if (offersWrites && shard.isWritable() && !shard.proxyAddress().isEmpty()) {
-            queues.add(queues(shard.brokerName() + PROXY_SUFFIX, 0, shard.writeQueues(), TopicRoutes.WRITE));
+            int readQueues = listsProxyReads ? shard.readableQueues() : 0;
+            queues.add(queues(shard.brokerName() + PROXY_SUFFIX, readQueues, shard.writeQueues(), TopicRoutes.WRITE));
             brokers.add(broker(exchange, shard.brokerName() + PROXY_SUFFIX, shard.proxyAddress(), Map.of()));
         }
     }
