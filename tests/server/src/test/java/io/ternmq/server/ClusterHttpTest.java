@@ -222,11 +222,12 @@ class ClusterHttpTest {
     @Test
     void aCompactedTopicHasOneNewestMessageOfAKey() throws Exception {
         makeTopic("prices", "{\"partitions\": 1, \"compacted\": true}");
+        String first = sent(0, "prices/messages?key=book", "x").get("broker").asText();
         for (int shard = 0; shard < BROKERS.size(); shard++) {
             assertThat(sent(shard, "prices/messages?key=book", "x")
                             .get("broker")
                             .asText())
-                    .isEqualTo("broker-a");
+                    .isEqualTo(first);
         }
     }
 

@@ -407,6 +407,12 @@ public final class ProduceService {
             return queueId;
         }
         int queues = topic.config().writeQueues();
+        String key = topic.isCompacted() && !writer.properties().isOrdered()
+                ? Partitioner.compactedKey(writer.propertiesMap().get(PropertyNames.KEYS))
+                : null;
+        if (key != null) {
+            return Partitioner.queue(shard.catalog(), topic, key);
+        }
         return writer.properties().isOrdered()
                 ? Partitioner.queue(shard.catalog(), topic, writer.property(PropertyNames.SHARDING_KEY))
                 : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), queues);

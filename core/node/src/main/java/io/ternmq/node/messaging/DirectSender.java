@@ -33,12 +33,14 @@ public final class DirectSender {
 
     /**
      * Chooses the message's shard, and sends the message if this node leads that shard and the shard has the topic.
-     * Otherwise returns false, and the caller must pass the message to {@link #forward}.
+     * Otherwise, and for a compacted topic, returns false. The caller must then pass the message to {@link #forward}.
      */
     public boolean trySend(ProduceRequest request, ProduceCallback callback) {
         shard = messaging.chooser.inTurn(request.topic());
         LocalShard local = shard.local();
-        if (local == null || local.broker().catalog().topic(request.topic()) == null) {
+        if (local == null
+                || local.broker().catalog().topic(request.topic()) == null
+                || messaging.chooser.isCompacted(request.topic())) {
             return false;
         }
         messaging.send(bindings.client(caller, local), local, request, callback);
@@ -50,9 +52,12 @@ public final class DirectSender {
     }
 
     public void forward(String topic, Outgoing message, Callback<Sent> callback) {
-        messaging
-                .route(caller, Send.of(profile, topic, List.of(message)), callback)
-                .startAt(shard);
+        RoutedSend send = messaging.route(caller, Send.of(profile, topic, List.of(message)), callback);
+        if (send.mayBeCompacted()) {
+            send.start(null);
+        } else {
+            send.startAt(shard);
+        }
     }
 
     /**

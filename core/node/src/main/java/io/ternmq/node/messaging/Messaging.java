@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.Client;
@@ -148,6 +149,34 @@ public final class Messaging {
             ProduceCallback callback) {
         TopicLayout layout = chooser.isSharded(request.topic()) ? chooser.layout(request.topic()) : null;
         ShardHandle target = layout != null && layout.isUnified() ? chooser.byOrderingKey(layout, key) : null;
+        sendTo(caller, arrivedAt, target, profile, request, callback);
+    }
+
+    /**
+     * Like {@link #sendByKey}, for messages without an ordering key. Only those of a compacted topic change shards.
+     *
+     * @param keys the first message's keys
+     */
+    public void sendUnordered(
+            Caller caller,
+            LocalShard arrivedAt,
+            Profile profile,
+            ProduceRequest request,
+            List<String> keys,
+            ProduceCallback callback) {
+        TopicLayout layout = chooser.isCompacted(request.topic()) ? chooser.layout(request.topic()) : null;
+        ShardHandle target = layout == null ? null : chooser.byCompactedKey(layout, MessageKeys.join(keys));
+        sendTo(caller, arrivedAt, target, profile, request, callback);
+    }
+
+    /** @param target null for the shard that received the messages */
+    private void sendTo(
+            Caller caller,
+            LocalShard arrivedAt,
+            @Nullable ShardHandle target,
+            Profile profile,
+            ProduceRequest request,
+            ProduceCallback callback) {
         if (target == null || target.number() == arrivedAt.number()) {
             send(caller, arrivedAt, request, callback);
             return;

@@ -56,11 +56,26 @@ final class RoutedSend implements Callback<Sent> {
             storeIn(router.metadata());
         } else if (orderingKey != null) {
             storeByKey(layout -> chooser.byOrderingKey(layout, orderingKey));
-        } else if (clientsId != null) {
-            storeByKey(layout -> chooser.byId(layout, clientsId));
+        } else if (clientsId != null || mayBeCompacted()) {
+            storeByKey(layout -> withoutOrderingKey(layout, clientsId));
         } else {
             startAt(chooser.inTurn(send.topic()));
         }
+    }
+
+    /** Returns whether the message's key may have to select the shard. */
+    boolean mayBeCompacted() {
+        return chooser.isSharded(send.topic())
+                && send.property(PropertyNames.KEYS) != null
+                && (chooser.isCompacted(send.topic())
+                        || router.metadata().catalog().topic(send.topic()) == null);
+    }
+
+    private ShardHandle withoutOrderingKey(TopicLayout layout, @Nullable String clientsId) {
+        if (layout.isCompacted()) {
+            return chooser.byCompactedKey(layout, send.property(PropertyNames.KEYS));
+        }
+        return clientsId == null ? router.metadata() : chooser.byId(layout, clientsId);
     }
 
     /** Starts with this shard, and tries the others if it rejects the messages. */

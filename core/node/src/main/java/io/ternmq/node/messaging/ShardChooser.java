@@ -62,14 +62,21 @@ final class ShardChooser {
         return shard(map.shard(Partitioner.partition(map, key, layout.writeQueues(), layout.isUnified())));
     }
 
-    /**
-     * Returns the shard for a message id. Such messages of a compacted topic go to the metadata shard, so that
-     * each key has only one latest message.
-     */
+    /** Returns the shard for a message id, which a retry by the client therefore reaches again. */
     ShardHandle byId(TopicLayout layout, String id) {
-        return layout.isCompacted()
-                ? router.metadata()
-                : shard(Partitioner.hashedShard(id, partitions(layout).shardCount()));
+        return shard(Partitioner.hashedShard(id, partitions(layout).shardCount()));
+    }
+
+    /** Returns the shard of a compacted topic's message without an ordering key. */
+    ShardHandle byCompactedKey(TopicLayout layout, @Nullable String keysProperty) {
+        String key = Partitioner.compactedKey(keysProperty);
+        return key != null && layout.spreadsCompactedKeys() ? byOrderingKey(layout, key) : router.metadata();
+    }
+
+    /** Returns false if this node does not know the topic. */
+    boolean isCompacted(String name) {
+        Topic topic = isSharded(name) ? router.metadata().catalog().topic(name) : null;
+        return topic != null && topic.isCompacted();
     }
 
     private PartitionMap partitions(TopicLayout layout) {

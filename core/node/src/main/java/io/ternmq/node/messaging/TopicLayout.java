@@ -20,6 +20,7 @@ record TopicLayout(
         int writeQueues,
         boolean isUnified,
         boolean isCompacted,
+        boolean spreadsCompactedKeys,
         @Nullable PartitionMap partitions) {
     /** @param catalog the metadata shard's */
     static TopicLayout of(Catalog catalog, Topic topic) {
@@ -27,6 +28,7 @@ record TopicLayout(
                 topic.config().writeQueues(),
                 Partitioner.isUnified(catalog, topic),
                 topic.isCompacted(),
+                topic.isCompacted() && Partitioner.spreadsCompactedKeys(catalog, topic),
                 catalog.storedPartitionMap(topic));
     }
 

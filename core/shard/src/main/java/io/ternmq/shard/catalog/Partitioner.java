@@ -1,7 +1,10 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps ordering keys to the partitions of a {@link PartitionMap}, using one of two mappings. The unified mapping is the
@@ -17,6 +20,9 @@ public final class Partitioner {
      */
     public static final SettingKey FIRST_UNIFIED_QUEUE = new SettingKey(SettingKey.PARTITIONER, "first-queue");
 
+    /** Like {@link #FIRST_UNIFIED_QUEUE}, for the topics that {@link #spreadsCompactedKeys}. */
+    public static final SettingKey FIRST_SPREAD_QUEUE = new SettingKey(SettingKey.PARTITIONER, "first-spread-queue");
+
     private static final long JUMP_MULTIPLIER = 2_862_933_555_777_941_757L;
     private static final long FIBONACCI_MULTIPLIER = 0x9E3779B97F4A7C15L;
     private static final int SHIFT = 33;
@@ -27,6 +33,30 @@ public final class Partitioner {
     public static boolean isUnified(Catalog catalog, Topic topic) {
         String first = catalog.setting(FIRST_UNIFIED_QUEUE);
         return first != null && topic.queueNo(0) >= Integer.parseInt(first);
+    }
+
+    /**
+     * Returns whether the keys of this compacted topic are mapped to shards like ordering keys. Earlier versions kept
+     * them in the metadata shard, where a key's old message would stay for ever if the key moved. The keys of such a
+     * topic therefore move only when it is extended to more shards.
+     *
+     * @param catalog the metadata shard's
+     */
+    public static boolean spreadsCompactedKeys(Catalog catalog, Topic topic) {
+        String first = catalog.setting(FIRST_SPREAD_QUEUE);
+        PartitionMap map = catalog.storedPartitionMap(topic);
+        return isUnified(catalog, topic)
+                && ((first != null && topic.queueNo(0) >= Integer.parseInt(first))
+                        || (map != null && !map.earlier().isEmpty()));
+    }
+
+    /**
+     * Returns the key that selects the partition of a message without an ordering key in a compacted topic: the first
+     * one, as in the Java API's default selector. Null if there is none.
+     */
+    public static @Nullable String compactedKey(@Nullable String keysProperty) {
+        List<String> keys = MessageKeys.split(keysProperty);
+        return keys.isEmpty() ? null : keys.get(0);
     }
 
     /** Returns the key's queue within its shard, which does not depend on the number of shards. */

@@ -6,6 +6,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.PartitionMaps;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.ShardCounts;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -34,6 +35,10 @@ public final class PartitionMapChanges {
                             ShardCounts.KEY,
                             counts.with(nextQueueNo, shardCount).toString())
                     .ifPresent(decision::append);
+            if (counts.latest() == 0) {
+                settings.decidePut(Partitioner.FIRST_SPREAD_QUEUE, Integer.toString(nextQueueNo))
+                        .ifPresent(decision::append);
+            }
         }
     }
 

@@ -69,8 +69,11 @@ public final class SendHandler {
         String orderingKey = messages.get(0).getSystemProperties().getMessageGroup();
         // A half message is not routed by key, because the client ends the transaction at the shard that it sent the
         // message to.
-        if (orderingKey.isEmpty() || isHalf) {
+        if (isHalf) {
             messaging.send(grpcCall, shard, produce, responder);
+        } else if (orderingKey.isEmpty()) {
+            List<String> keys = messages.get(0).getSystemProperties().getKeysList();
+            messaging.sendUnordered(grpcCall, shard, Profile.GRPC, produce, keys, responder);
         } else {
             messaging.sendByKey(grpcCall, shard, Profile.GRPC, produce, orderingKey, responder);
         }
