@@ -1,0 +1,395 @@
+package io.ternmq.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.Transaction;
+import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.client.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Three shards behave like one for the clients of every protocol. */
+@Tag("slow")
+@Execution(ExecutionMode.SAME_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeveralShardsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final List<String> BROKERS = List.of("broker-a", "broker-a-shard-1", "broker-a-shard-2");
+    private static final Map<String, String> DEDUPLICATED = Map.of("deduplication.window", "10m");
+    private static final int KEYS = 12;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final DefaultMQAdminExt admin = new DefaultMQAdminExt(TIMEOUT.toMillis());
+    private List<ServerProcess> servers = List.of();
+    private GrpcClients clients;
+    private DefaultMQProducer remoting;
+    private KafkaProducer<String, String> kafka;
+    private TernMQ mq;
+
+    /** The protocols whose applications can choose a message's id and shard. */
+    enum Sender {
+        JAVA,
+        REMOTING,
+        REST,
+        KAFKA
+    }
+
+    List<ServerProcess> startServers() {
+        return List.of(ServerProcess.start(Map.of("server.shards", "3", "http.port", ServerProcess.OWN_PORT)));
+    }
+
+    @BeforeAll
+    void start() throws Exception {
+        servers = startServers();
+        ServerProcess server = servers.get(0);
+        clients = new GrpcClients(server);
+        remoting = RemotingClients.producer(clients);
+        remoting.setSendMsgTimeout((int) TIMEOUT.toMillis());
+        admin.setNamesrvAddr(server.address());
+        admin.setVipChannelEnabled(false);
+        admin.setInstanceName(GrpcClients.unique("admin"));
+        admin.start();
+        mq = TernMQ.at("tern://" + server.address())
+                .set("request.timeout", "30s")
+                .transactions("checked", message -> Decision.UNKNOWN)
+                .open();
+        kafka = new KafkaProducer<>(
+                Map.of("bootstrap.servers", server.kafkaAddress()), new StringSerializer(), new StringSerializer());
+        Waiting.within(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> !rest("GET", "topics", "").names().contains("missing"));
+    }
+
+    @AfterAll
+    void stop() {
+        kafka.close(Duration.ZERO);
+        mq.close();
+        admin.shutdown();
+        clients.close();
+        servers.forEach(ServerProcess::close);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anIdIsStoredOnceWhicheverShardsReceiveIt(Sender sender) throws Exception {
+        String topic = topic(1, DEDUPLICATED);
+        for (int first = 0; first < BROKERS.size(); first++) {
+            for (int i = 0; i < BROKERS.size(); i++) {
+                send(sender, topic, (first + i) % BROKERS.size(), "order-" + first);
+            }
+        }
+
+        assertThat(stored(topic))
+                .extracting(message -> message.text("id", "") + " " + message.text("broker", ""))
+                .containsExactlyInAnyOrder("order-0 broker-a", "order-1 broker-a-shard-1", "order-2 broker-a-shard-2");
+    }
+
+    private void send(Sender sender, String topic, int shard, String id) throws Exception {
+        switch (sender) {
+            case JAVA -> producerOf(shard).send(Message.to(topic).id(id).body("m"));
+            case REMOTING -> remoting.send(remotingMessage(topic, id), new MessageQueue(topic, BROKERS.get(shard), 0));
+            case REST ->
+                rest(
+                        "POST",
+                        "topics/" + topic + "/messages?broker=" + BROKERS.get(shard),
+                        "{'id': '" + id + "', 'body': 'm'}");
+            case KAFKA -> kafka.send(kafkaRecord(topic, shard, id)).get();
+        }
+    }
+
+    @Test
+    void aTransactionalMessageIsStoredOnceWhicheverShardsCommitIt() throws Exception {
+        String topic = topic(1, DEDUPLICATED);
+        List<Transaction> transactions = new ArrayList<>();
+        for (int key = 0; key < KEYS; key++) {
+            transactions.add(
+                    mq.prepare(Message.to(topic).id("a").key("key-" + key).body("m")));
+        }
+        assertThat(transactions.stream().map(each -> each.receipt().partition().broker()))
+                .containsAll(BROKERS);
+
+        transactions.forEach(Transaction::commit);
+
+        assertThat(stored(topic)).hasSize(1);
+    }
+
+    @Test
+    void aDuplicateGetsTheReceiptOfTheOriginalInAnotherShard() throws Exception {
+        String topic = topic(1, DEDUPLICATED);
+        SendResult original = remoting.send(remotingMessage(topic, "a"), new MessageQueue(topic, BROKERS.get(2), 0));
+        SendReceipt delayed =
+                producerOf(1).send(Message.to(topic).id("later").body("m").delay(Duration.ofHours(1)));
+
+        assertThat(remoting.send(remotingMessage(topic, "a"), new MessageQueue(topic, BROKERS.get(0), 0))
+                        .getOffsetMsgId())
+                .isEqualTo(original.getOffsetMsgId());
+        assertThat(producerOf(0).send(Message.to(topic).id("later").body("m").delay(Duration.ofHours(2))))
+                .isEqualTo(delayed);
+        assertThat(producerOf(1)
+                        .send(Stream.of("b", "a", "c")
+                                .map(id -> Message.to(topic).id(id).body("m"))
+                                .toList()))
+                .extracting(receipt -> receipt.partition().broker() + "@" + receipt.offset())
+                .containsExactly("broker-a-shard-1@0", "broker-a-shard-2@0", "broker-a-shard-1@1");
+        assertThat(rest(
+                                "POST",
+                                "topics/" + topic + "/messages/batch?broker=broker-a",
+                                "{'messages': [{'id': 'd', 'body': 'm'}, {'id': 'c', 'body': 'm'}]}")
+                        .objects("items"))
+                .extracting(receipt -> receipt.text("broker", "") + "@" + receipt.number("offset", -1))
+                .containsExactly("broker-a@0", "broker-a-shard-1@1");
+    }
+
+    @Test
+    void concurrentDuplicatesAreStoredOnceAndEachPartitionKeepsItsOrder() throws Exception {
+        String topic = topic(1, DEDUPLICATED);
+        int count = 300;
+        List<Future<RecordMetadata>> records = new ArrayList<>();
+        List<CompletableFuture<SendReceipt>> receipts = new ArrayList<>();
+        var producers = List.of(producerOf(0), producerOf(1));
+        records.add(kafka.send(kafkaRecord(topic, 2, "0")));
+        for (int i = 0; i < count; i++) {
+            Message message = Message.to(topic).id(Integer.toString(i)).body("m");
+            producers.forEach(producer -> receipts.add(producer.sendAsync(message)));
+            records.add(kafka.send(kafkaRecord(topic, 2, Integer.toString(i))));
+        }
+        for (Future<RecordMetadata> record : records) {
+            record.get();
+        }
+
+        assertThat(receipts.stream().map(CompletableFuture::join).distinct()).hasSize(count);
+        assertThat(stored(topic)).hasSize(count);
+        for (String broker : BROKERS) {
+            assertThat(stored(topic).stream()
+                            .filter(message -> message.text("broker", "").equals(broker))
+                            .map(message -> Integer.parseInt(message.text("id", ""))))
+                    .isSorted();
+        }
+    }
+
+    @Test
+    void anOrderedMessageIsStoredOnceAfterItsKeyHasMoved() throws Exception {
+        String topic = topic(1, DEDUPLICATED);
+        for (int partitions = 1; partitions <= 2; partitions++) {
+            mq.admin().putTopic(topic, partitions);
+            for (int key = 0; key < KEYS; key++) {
+                rest(
+                        "POST",
+                        "topics/" + topic + "/messages",
+                        "{'id': 'id-" + key + "', 'orderingKey': 'key-" + key + "', 'body': 'm'}");
+            }
+        }
+
+        assertThat(stored(topic)).hasSize(KEYS);
+    }
+
+    /** Compaction keeps one message for each key and partition. */
+    @Test
+    void aCompactedTopicHasOnePartitionForEachKey() throws Exception {
+        String topic = topic(2, Map.of("cleanup.policy", "COMPACTION"));
+        var grpc = clients.producer(topic);
+        for (int i = 0; i < 2 * KEYS; i++) {
+            String key = "key-" + i / 2;
+            mq.producer()
+                    .timeout(TIMEOUT)
+                    .open()
+                    .send(Message.to(topic).key(key).body(key));
+            grpc.send(GrpcClients.message(topic, key).setKeys(key).build());
+            rest("POST", "topics/" + topic + "/messages", "{'keys': ['" + key + "'], 'body': '" + key + "'}");
+            rest("POST", "topics/" + topic + "/messages?key=" + key, key, "text/plain");
+        }
+
+        assertOnePartitionForEachBody(topic, 8 * KEYS);
+    }
+
+    @Test
+    void theFirstOrderedMessagesOfTheJavaClientAreInTheirKeysPartitions() throws Exception {
+        String topic = GrpcClients.unique("new");
+        var producer = mq.producer().timeout(TIMEOUT).open();
+        for (int round = 0; round < 2; round++) {
+            List<CompletableFuture<SendReceipt>> sends = IntStream.range(0, 5 * KEYS)
+                    .mapToObj(i -> producer.sendAsync(
+                            Message.to(topic).orderingGroup("key-" + i % KEYS).body("key-" + i % KEYS)))
+                    .toList();
+            Map<Partition, Long> offsets = new HashMap<>();
+            for (CompletableFuture<SendReceipt> send : sends) {
+                SendReceipt receipt = send.join();
+                assertThat(receipt.offset()).isGreaterThan(offsets.getOrDefault(receipt.partition(), -1L));
+                offsets.put(receipt.partition(), receipt.offset());
+            }
+            assertThat(mq.admin().topic(topic)).isPresent(); // also refreshes the route
+        }
+        var grpc = clients.producer(topic);
+        for (int i = 0; i < KEYS; i++) {
+            grpc.send(GrpcClients.message(topic, "key-" + i)
+                    .setMessageGroup("key-" + i)
+                    .build());
+        }
+
+        assertOnePartitionForEachBody(topic, 11 * KEYS);
+    }
+
+    @Test
+    void theFirstOrderedMessagesOfARemotingProducerAreInTheirKeysPartitions() throws Exception {
+        String topic = GrpcClients.unique("new");
+        // The second producer finds the topic's own route.
+        for (DefaultMQProducer producer : List.of(remoting, RemotingClients.producer(clients))) {
+            for (int key = 2 * KEYS; key > 0; key--) {
+                var message = new org.apache.rocketmq.common.message.Message(topic, ("key-" + key).getBytes(UTF_8));
+                producer.send(message, new SelectMessageQueueByHash(), key, TIMEOUT.toMillis());
+            }
+        }
+
+        assertOnePartitionForEachBody(topic, 4 * KEYS);
+    }
+
+    private void assertOnePartitionForEachBody(String topic, int count) throws Exception {
+        List<JsonObject> messages = stored(topic);
+        assertThat(messages).hasSize(count);
+        assertThat(messages.stream().map(message -> message.text("broker", ""))).containsAll(BROKERS);
+        assertThat(messages.stream()
+                        .collect(Collectors.groupingBy(
+                                message -> message.text("body", ""),
+                                Collectors.mapping(
+                                        message -> message.text("broker", "") + "/" + message.number("partition", -1),
+                                        Collectors.toSet()))))
+                .hasSizeGreaterThanOrEqualTo(KEYS)
+                .allSatisfy((key, partitions) -> assertThat(partitions).as(key).hasSize(1));
+    }
+
+    @Test
+    void mqadminChangesTopicsThroughAnyShard() throws Exception {
+        String topic = GrpcClients.unique("orders");
+        for (int shard = 2; shard >= 1; shard--) {
+            int queues = 4 - shard;
+            admin.createAndUpdateTopicConfig(address(shard), new TopicConfig(topic, queues, queues));
+            for (int each = 0; each < BROKERS.size(); each++) {
+                assertThat(admin.examineTopicConfig(address(each), topic).getWriteQueueNums())
+                        .isEqualTo(queues);
+            }
+        }
+
+        admin.deleteTopicInBroker(Set.of(address(1)), topic);
+
+        for (int each = 0; each < BROKERS.size(); each++) {
+            String address = address(each);
+            assertThatThrownBy(() -> admin.examineTopicConfig(address, topic)).hasMessageContaining(topic);
+        }
+    }
+
+    @Test
+    void mqadminChangesGroupsThroughAnyShard() throws Exception {
+        var group = new SubscriptionGroupConfig();
+        group.setGroupName(GrpcClients.unique("billing"));
+        for (int shard = 2; shard >= 1; shard--) {
+            group.setRetryMaxTimes(shard);
+            admin.createAndUpdateSubscriptionGroupConfig(address(shard), group);
+            for (int each = 0; each < BROKERS.size(); each++) {
+                assertThat(admin.examineSubscriptionGroupConfig(address(each), group.getGroupName())
+                                .getRetryMaxTimes())
+                        .isEqualTo(shard);
+            }
+        }
+
+        admin.deleteSubscriptionGroup(address(1), group.getGroupName(), true);
+
+        assertThat(mq.admin().groups()).doesNotContain(group.getGroupName());
+    }
+
+    private String topic(int partitions, Map<String, String> attributes) {
+        String topic = GrpcClients.unique("orders");
+        mq.admin().putTopic(topic, partitions, attributes);
+        return topic;
+    }
+
+    private String address(int shard) throws Exception {
+        return admin.examineBrokerClusterInfo()
+                .getBrokerAddrTable()
+                .get(BROKERS.get(shard))
+                .selectBrokerAddr();
+    }
+
+    private io.ternmq.Producer producerOf(int shard) {
+        return mq.producer()
+                .timeout(TIMEOUT)
+                .selector((message, partitions) -> partitions.get(shard))
+                .open();
+    }
+
+    private static org.apache.rocketmq.common.message.Message remotingMessage(String topic, String id) {
+        var message = new org.apache.rocketmq.common.message.Message(topic, "m".getBytes(UTF_8));
+        MessageClientIDSetter.setUniqID(message);
+        message.getProperties().put(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, id);
+        return message;
+    }
+
+    private static ProducerRecord<String, String> kafkaRecord(String topic, int partition, String id) {
+        var record = new ProducerRecord<String, String>(topic, partition, null, "m");
+        record.headers().add("tern-id", id.getBytes(UTF_8));
+        return record;
+    }
+
+    /** Returns the topic's messages, oldest first. */
+    private List<JsonObject> stored(String topic) throws Exception {
+        return rest("GET", "topics/" + topic + "/messages?limit=1000&order=oldest", "")
+                .objects("items");
+    }
+
+    private JsonObject rest(String method, String path, String json) throws Exception {
+        return rest(method, path, json.replace('\'', '"'), "application/json");
+    }
+
+    private JsonObject rest(String method, String path, String body, String type) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + servers.get(0).httpPort() + "/api/v1/" + path))
+                .header("Content-Type", type)
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(TIMEOUT)
+                .build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+        return JsonObject.read(response.body());
+    }
+}
