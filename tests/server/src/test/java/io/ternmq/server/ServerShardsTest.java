@@ -3,6 +3,8 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.Message;
+import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.server.settings.SettingException;
 import java.io.IOException;
@@ -12,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +73,55 @@ class ServerShardsTest {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> Set.copyOf(received).size() == 6);
+        }
+    }
+
+    @Test
+    void anIdIsStoredOnceAfterItsTopicHasGrownOntoAnAddedShard() throws Exception {
+        var api = new HttpApi(port - 3, "");
+        try (var fixture = start(1);
+                TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
+            mq.admin().putTopic("orders", 1, Map.of("deduplication.window", "1h"));
+            SendReceipt original = mq.send(Message.to("orders").id("a").body("m"));
+            var unused = mq.admin().addShard(2);
+            mq.admin().putTopic("orders", 2);
+
+            var repeated = api.json(
+                    "POST", "topics/orders/messages?broker=" + BROKERS.get(1), "{\"id\": \"a\", \"body\": \"m\"}");
+
+            assertThat(repeated.get("broker").asText())
+                    .isEqualTo(original.partition().broker());
+            assertThat(api.get("topics/orders").get("messages").asInt()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aCompactedTopicFromBeforeTheStoredShardCountKeepsItsKeysInTheFirstShard() throws Exception {
+        var api = new HttpApi(port - 3, "");
+        try (var unused = start(1)) {
+            api.text("PUT", "topics/prices", "{\"partitions\": 1, \"compacted\": true}");
+        }
+        try (var unused = ClusteredServer.start(ServerFixture.settings(
+                folder,
+                "broker.port=" + port,
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "http.port=" + (port - 3),
+                "cluster.nodes=127.0.0.1:" + port,
+                "cluster.election-timeout=10s",
+                "cluster.shards=2"))) {
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .until(() ->
+                            api.get("topics/prices?broker=" + BROKERS.get(1)).has("name"));
+            for (int key = 0; key < 12; key++) {
+                assertThat(api.json("POST", "topics/prices/messages?key=" + key, "{\"body\": \"m\"}")
+                                .get("broker")
+                                .asText())
+                        .isEqualTo(BROKERS.get(0));
+            }
         }
     }
 

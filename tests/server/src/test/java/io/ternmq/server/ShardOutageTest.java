@@ -20,6 +20,8 @@ class ShardOutageTest {
     private static final Duration LONGEST = Duration.ofMinutes(4);
     private static final String MESSAGES = "/api/v1/topics/orders/messages";
 
+    private static final String ONCE = "/api/v1/topics/once";
+
     @TempDir
     private Path folder;
 
@@ -46,7 +48,18 @@ class ShardOutageTest {
                 return made.statusCode() == 200 && !made.body().contains("missing");
             });
 
+            assertThat(send("PUT", ONCE, "{\"partitions\": 1, \"attributes\": {\"deduplication.window\": \"1h\"}}")
+                            .statusCode())
+                    .isEqualTo(200);
+            assertThat(send("POST", ONCE + "/messages?id=a&broker=broker-a-shard-1", "x")
+                            .statusCode())
+                    .isEqualTo(201);
+
             server.shard(1).startedNode().close();
+            assertThat(send("POST", ONCE + "/messages?id=a&broker=broker-a", "x")
+                            .body())
+                    .contains("cannot check 'once' for duplicates", "broker-a-shard-1");
+            assertThat(send("GET", ONCE + "?broker=broker-a", "").body()).contains("\"messages\":0");
             await().atMost(LONGEST) // another shard that was silent when it started is passed over for a moment, too
                     .untilAsserted(() -> assertThat(brokersOf(6))
                             .contains("broker-a", "broker-a-shard-2")

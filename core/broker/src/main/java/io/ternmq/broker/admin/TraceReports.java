@@ -2,6 +2,10 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.MessageTrace.Deed;
 import io.ternmq.admin.MessageTrace.Report;
+import io.ternmq.admin.MessageView;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.DeletedTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,11 +16,32 @@ import org.jspecify.annotations.Nullable;
  * Parses the trace events that RocketMQ clients write to the trace topic. Events end with the character 0x02 and their
  * fields are separated by 0x01. The first field is the event type; newer clients append more fields.
  */
-final class TraceReports {
+public final class TraceReports {
+
+    /** The limits of one shard's search for a message's trace messages. */
+    public static final int MESSAGES_MAX = 64;
+
+    public static final int BODY_BYTES_MAX = 1024 * 1024;
     private static final String FIELD = "\u0001";
     private static final String REPORT = "\u0002";
 
     private TraceReports() {}
+
+    /**
+     * Returns the events about a message in one shard's trace messages. It skips those about a deleted topic of the
+     * same name, which may have had a message with the same id.
+     *
+     * @param catalog that shard's
+     */
+    public static List<Report> about(MessageView message, List<MessageView> traces, Catalog catalog) {
+        DeletedTopics deleted = DeletedTopics.of(catalog);
+        return traces.stream()
+                .filter(trace -> !deleted.wasDeletedAfter(
+                        message.topic(),
+                        OffsetMessageId.decode(trace.offsetId()).position()))
+                .flatMap(trace -> about(message.id(), trace.body()).stream())
+                .toList();
+    }
 
     /** Returns the events about one message in a trace body, skipping malformed ones. */
     static List<Report> about(String messageId, byte[] body) {

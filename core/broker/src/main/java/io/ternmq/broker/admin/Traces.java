@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 record Traces(ShardAccess shard, MessageView message) implements TraceRules.Storage {
     private static final int COPIES_MAX = 64;
-    private static final int REPORT_BYTES_MAX = 1024 * 1024;
 
     @Override
     public List<String> groups() {
@@ -79,11 +78,9 @@ record Traces(ShardAccess shard, MessageView message) implements TraceRules.Stor
 
     @Override
     public List<Report> reports() {
-        return new Messages(shard)
-                .byKey(Names.TRACE_TOPIC, message.id(), COPIES_MAX, REPORT_BYTES_MAX).stream()
-                        .filter(trace -> !precedesTopic(trace))
-                        .flatMap(trace -> TraceReports.about(message.id(), trace.body()).stream())
-                        .toList();
+        List<MessageView> traces = new Messages(shard)
+                .byKey(Names.TRACE_TOPIC, message.id(), TraceReports.MESSAGES_MAX, TraceReports.BODY_BYTES_MAX);
+        return TraceReports.about(message, traces, shard.broker().catalog());
     }
 
     /** A deleted topic of the same name may have had a message with the same id. */

@@ -338,6 +338,25 @@ class SeveralShardsTest {
         assertThat(mq.admin().groups()).doesNotContain(group.getGroupName());
     }
 
+    @Test
+    void aTraceHasTheEventsOfAllShards() throws Exception {
+        String topic = topic(1, Map.of());
+        String id =
+                remoting.send(remotingMessage(topic, GrpcClients.unique("id"))).getMsgId();
+        for (int shard = 0; shard < BROKERS.size(); shard++) {
+            String event = String.join(
+                    "\u0001", "SubBefore", Integer.toString(9 - shard), "region", "group-" + shard, "r", id, "0", "");
+            var trace = new org.apache.rocketmq.common.message.Message(
+                    "RMQ_SYS_TRACE_TOPIC", "", id, (event + "\u0002").getBytes(UTF_8));
+            remoting.send(trace, new MessageQueue(trace.getTopic(), BROKERS.get(shard), 0));
+        }
+
+        assertThat(rest("GET", "topics/" + topic + "/messages/" + id + "/trace", "")
+                        .objects("reports"))
+                .extracting(report -> report.text("group", ""))
+                .containsExactly("group-2", "group-1", "group-0");
+    }
+
     private String topic(int partitions, Map<String, String> attributes) {
         String topic = GrpcClients.unique("orders");
         mq.admin().putTopic(topic, partitions, attributes);

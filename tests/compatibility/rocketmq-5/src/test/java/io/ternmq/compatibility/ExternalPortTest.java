@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.message.MessageRequestMode;
@@ -84,6 +85,22 @@ class ExternalPortTest {
             SendResult sent = producer.send(timed, queue);
             assertThat(producer.recallMessage(topic, sent.getRecallHandle())).isEqualTo(sent.getMsgId());
         }
+    }
+
+    @Test
+    void aDuplicateGetsTheOffsetIdOfTheOriginalInAnotherShard() throws Exception {
+        var config = new TopicConfig(newTopic(), 1, 1, 6);
+        config.setAttributes(Map.of("+deduplication.window", "10m"));
+        mq.admin().createAndUpdateTopicConfig(external, config);
+        String topic = config.getTopicName();
+        Waiting.soon().ignoreExceptions().until(() -> mq.queuesOf(topic).size() == 2);
+        var producer = mq.producer();
+        Message message = message(topic, "m");
+
+        SendResult original = producer.send(message, new MessageQueue(topic, "broker-a-shard-1", 0));
+        SendResult repeated = producer.send(message, new MessageQueue(topic, "broker-a", 0));
+
+        assertThat(repeated.getOffsetMsgId()).isEqualTo(original.getOffsetMsgId());
     }
 
     @Test

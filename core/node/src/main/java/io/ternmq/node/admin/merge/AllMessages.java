@@ -7,6 +7,9 @@ import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.broker.admin.TraceReports;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +72,21 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
 
     @Override
     public MessageTrace trace(String topic, String id) {
-        return shardOf(topic, id).messages().trace(topic, id);
+        ShardHandle own = find(id, admin -> admin.messages().get(topic, id), message -> message)
+                .shard();
+        MessageTrace trace = calls.of(own).messages().trace(topic, id);
+        MessageView message = trace.message();
+        List<MessageTrace.Report> reports = new ArrayList<>(trace.reports());
+        // RocketMQ's clients send their trace events to any shard.
+        for (var part : calls.successful(calls.each(admin -> admin.messages()
+                .byKey(Names.TRACE_TOPIC, message.id(), TraceReports.MESSAGES_MAX, TraceReports.BODY_BYTES_MAX)))) {
+            if (part.shard().number() != own.number()) {
+                reports.addAll(
+                        TraceReports.about(message, part.value(), part.shard().catalog()));
+            }
+        }
+        reports.sort(Comparator.comparing(MessageTrace.Report::time));
+        return new MessageTrace(message, trace.groups(), List.copyOf(reports), !reports.isEmpty());
     }
 
     @Override
