@@ -149,7 +149,7 @@ public final class CoordinatedGroups {
                 errors.add(GroupError.GROUP_SUBSCRIBED_TO_TOPIC);
             } else {
                 batches.computeIfAbsent(topic.shard(offset.partition()), shard -> new ShardBatch())
-                        .add(errors.size(), offset.withPartition(topic.queue(offset.partition())));
+                        .add(errors.size(), QueueOffset.of(offset, topic.queue(offset.partition())));
                 errors.add(GroupError.COORDINATOR_NOT_AVAILABLE);
             }
         }
@@ -198,12 +198,12 @@ public final class CoordinatedGroups {
                 () -> result.accept(failures.isEmpty() ? GroupReply.of(found) : GroupReply.rejected(failures.get(0))));
         var request = new ReadGroupOffsets(group, wanted == null ? null : List.copyOf(wanted.keySet()));
         for (int shard : shards) {
-            Callback<List<GroupOffset>> callback = Callback.of(
+            Callback<List<QueueOffset>> callback = Callback.of(
                     offsets -> {
-                        for (GroupOffset offset : offsets) {
+                        for (QueueOffset offset : offsets) {
                             PartitionMap map = router.partitionMap(offset.topic());
                             if (map.hasShard(shard)) {
-                                found.add(offset.withPartition(map.partition(shard, offset.partition())));
+                                found.add(offset.inPartition(map.partition(shard, offset.queueId())));
                             }
                         }
                         countdown.arrive();
@@ -234,13 +234,13 @@ public final class CoordinatedGroups {
 
     /** The offsets of a request that go to one shard. Of several for one partition, the last counts. */
     private static final class ShardBatch {
-        private final List<GroupOffset> offsets = new ArrayList<>();
-        private final Map<GroupOffset, Integer> indexByPartition = new HashMap<>();
+        private final List<QueueOffset> offsets = new ArrayList<>();
+        private final Map<Map.Entry<String, Integer>, Integer> indexByQueue = new HashMap<>();
         private final Map<Integer, Integer> indexByRequestIndex = new HashMap<>();
 
-        void add(int requestIndex, GroupOffset offset) {
-            int index = indexByPartition.computeIfAbsent(
-                    GroupOffset.none(offset.topic(), offset.partition()), absent -> offsets.size());
+        void add(int requestIndex, QueueOffset offset) {
+            int index =
+                    indexByQueue.computeIfAbsent(Map.entry(offset.topic(), offset.queueId()), absent -> offsets.size());
             if (index == offsets.size()) {
                 offsets.add(offset);
             } else {

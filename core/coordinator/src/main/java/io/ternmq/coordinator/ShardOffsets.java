@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The requests for a group's offsets in one shard. Partitions are numbered within that shard. */
+/** The requests for a group's offsets in one shard. */
 sealed interface ShardOffsets {
 
     /**
@@ -34,7 +34,7 @@ sealed interface ShardOffsets {
      * @param offsets at most one for each partition
      * @param isManaging whether the client acts with its right to manage the group, instead of as a consumer
      */
-    record StoreGroupOffsets(String group, List<GroupOffset> offsets, boolean isManaging)
+    record StoreGroupOffsets(String group, List<QueueOffset> offsets, boolean isManaging)
             implements ShardOffsets, ShardRequest<List<GroupError>> {
 
         @Override
@@ -57,7 +57,7 @@ sealed interface ShardOffsets {
             List<CommittedOffset> committed = new ArrayList<>();
             Map<String, Set<Integer>> deleted = new TreeMap<>();
             for (int i = 0; i < offsets.size(); i++) {
-                GroupOffset offset = offsets.get(i);
+                QueueOffset offset = offsets.get(i);
                 if (errors.get(i) != GroupError.NONE || isStored(decision, offset)) {
                     continue;
                 }
@@ -65,7 +65,7 @@ sealed interface ShardOffsets {
                 String row = offset.toRow();
                 if (offset.offset() < 0) {
                     deleted.computeIfAbsent(offset.topic(), topic -> new HashSet<>())
-                            .add(offset.partition());
+                            .add(offset.queueId());
                 } else {
                     committed.add(committed(offset));
                     if (row != null) {
@@ -73,11 +73,11 @@ sealed interface ShardOffsets {
                     }
                 }
             }
-            deleted.forEach((topic, partitions) -> StateCommands.deleteOffsets(
+            deleted.forEach((topic, queueIds) -> StateCommands.deleteOffsets(
                     decision,
                     group,
                     Objects.requireNonNull(decision.state().topics().get(topic)),
-                    partitions));
+                    queueIds));
             if (!committed.isEmpty()) {
                 StateCommands.resetOffsets(decision, committed);
                 rows.append(true); // after the offsets, which end the earlier rows
@@ -85,11 +85,11 @@ sealed interface ShardOffsets {
             return errors;
         }
 
-        private GroupError check(Decision decision, Principal principal, GroupOffset offset) {
+        private GroupError check(Decision decision, Principal principal, QueueOffset offset) {
             Topic topic = decision.state().topics().get(offset.topic());
             if (!mayChange(principal, offset.topic())) {
                 return GroupError.TOPIC_AUTHORIZATION_FAILED;
-            } else if (topic == null || !topic.hasQueue(offset.partition())) {
+            } else if (topic == null || !topic.hasQueue(offset.queueId())) {
                 return GroupError.UNKNOWN_TOPIC_OR_PARTITION;
             }
             return offset.metadata().length() > GroupLimits.OFFSET_METADATA_CHARS_MAX
@@ -110,19 +110,19 @@ sealed interface ShardOffsets {
         }
 
         /** Idle consumers commit the same offsets again and again. */
-        private boolean isStored(Decision decision, GroupOffset offset) {
+        private boolean isStored(Decision decision, QueueOffset offset) {
             return !decision.progress().hasLeases(committed(offset))
-                    && decision.state().progress().get(group, offset.topic(), offset.partition()) == offset.offset()
-                    && decision.progress().get(group, offset.topic(), offset.partition()) == offset.offset()
+                    && decision.state().progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
+                    && decision.progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
                     && Objects.equals(decision.state().settings().get(key(offset)), offset.toRow());
         }
 
-        private CommittedOffset committed(GroupOffset offset) {
-            return new CommittedOffset(group, offset.topic(), offset.partition(), offset.offset());
+        private CommittedOffset committed(QueueOffset offset) {
+            return new CommittedOffset(group, offset.topic(), offset.queueId(), offset.offset());
         }
 
-        private SettingKey key(GroupOffset offset) {
-            return GroupRows.offsetKey(group, offset.topic(), offset.partition());
+        private SettingKey key(QueueOffset offset) {
+            return GroupRows.offsetKey(group, offset.topic(), offset.queueId());
         }
     }
 
@@ -132,17 +132,17 @@ sealed interface ShardOffsets {
      * @param topics null for all
      */
     record ReadGroupOffsets(String group, @Nullable List<String> topics)
-            implements ShardOffsets, ShardRequest<List<GroupOffset>> {
+            implements ShardOffsets, ShardRequest<List<QueueOffset>> {
 
         @Override
-        public void execute(LocalShard shard, Client client, Callback<List<GroupOffset>> callback) {
+        public void execute(LocalShard shard, Client client, Callback<List<QueueOffset>> callback) {
             Principal principal = client.principal();
             principal.requireViewGroup(group);
             client.submit(StateCommand.read(new LoopCallback<>(client, callback), d -> read(d, principal)), callback);
         }
 
-        private List<GroupOffset> read(Decision decision, Principal principal) {
-            List<GroupOffset> found = new ArrayList<>();
+        private List<QueueOffset> read(Decision decision, Principal principal) {
+            List<QueueOffset> found = new ArrayList<>();
             for (String name : topics == null ? decision.progress().topics(group) : topics) {
                 Topic topic = decision.state().topics().get(name);
                 int count = topic != null && principal.mayViewTopic(name) ? topic.queueCount() : 0;
@@ -150,7 +150,7 @@ sealed interface ShardOffsets {
                     long offset = decision.progress().get(group, name, queue);
                     if (offset != Progress.NONE) {
                         String row = decision.state().settings().get(GroupRows.offsetKey(group, name, queue));
-                        found.add(GroupOffset.ofRow(name, queue, offset, row));
+                        found.add(QueueOffset.ofRow(name, queue, offset, row));
                     }
                 }
             }

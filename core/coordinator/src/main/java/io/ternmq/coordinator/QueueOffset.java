@@ -1,0 +1,29 @@
+package io.ternmq.coordinator;
+
+import org.jspecify.annotations.Nullable;
+
+/** A {@link GroupOffset} as the partition's shard knows it. */
+record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, String metadata) {
+    static QueueOffset of(GroupOffset offset, int queueId) {
+        return new QueueOffset(offset.topic(), queueId, offset.offset(), offset.leaderEpoch(), offset.metadata());
+    }
+
+    GroupOffset inPartition(int partition) {
+        return new GroupOffset(topic, partition, offset, leaderEpoch, metadata);
+    }
+
+    /** Returns the row that stores the metadata; null if there is none. */
+    @Nullable
+    String toRow() {
+        return leaderEpoch < 0 && metadata.isEmpty() ? null : offset + " " + leaderEpoch + " " + metadata;
+    }
+
+    /** The row is ignored if it describes another offset, because a commit of another protocol is still buffered. */
+    static QueueOffset ofRow(String topic, int queueId, long offset, @Nullable String row) {
+        if (row == null || !row.startsWith(offset + " ")) {
+            return new QueueOffset(topic, queueId, offset, -1, "");
+        }
+        String[] fields = row.split(" ", 3);
+        return new QueueOffset(topic, queueId, offset, Integer.parseInt(fields[1]), fields[2]);
+    }
+}
