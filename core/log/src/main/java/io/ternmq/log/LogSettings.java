@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import io.ternmq.log.index.KeyIndex;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /**
  * The limits and intervals of a log, validated on construction.
@@ -101,132 +102,97 @@ public record LogSettings(
     }
 
     public LogSettings withSizes(int newSegmentBytes, int newZeroFillAheadBytes, int newEntryBytes) {
-        return new LogSettings(
-                newSegmentBytes,
-                newZeroFillAheadBytes,
-                newEntryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+        return with(copy -> {
+            copy.segmentBytes = newSegmentBytes;
+            copy.zeroFillAheadBytes = newZeroFillAheadBytes;
+            copy.entryBytes = newEntryBytes;
+        });
     }
 
     public LogSettings withLimits(int newRecordBytesMax, int newCommandBytesMax) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                newRecordBytesMax,
-                newCommandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+        return with(copy -> {
+            copy.recordBytesMax = newRecordBytesMax;
+            copy.commandBytesMax = newCommandBytesMax;
+        });
     }
 
     public LogSettings withSpace(RetentionPolicy newRetention, long newReserveBytes) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                newRetention,
-                newReserveBytes,
-                checkpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+        return with(copy -> {
+            copy.retention = newRetention;
+            copy.reserveBytes = newReserveBytes;
+        });
     }
 
     public LogSettings withCheckpoint(CheckpointInterval newCheckpoint) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                newCheckpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+        return with(copy -> copy.checkpoint = newCheckpoint);
     }
 
     /** Returns a deterministic copy: no maintenance thread, and a fixed log id. */
     public LogSettings withoutBackgroundThread(long logId) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                false,
-                logId);
+        return with(copy -> {
+            copy.backgroundThread = false;
+            copy.newLogId = logId;
+        });
     }
 
     public LogSettings withNewLogId(long logId) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                keyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                logId);
+        return with(copy -> copy.newLogId = logId);
     }
 
     public LogSettings withScrub(int newScrubBytesPerSecond) {
-        return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                keyRunEntries,
-                newScrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+        return with(copy -> copy.scrubBytesPerSecond = newScrubBytesPerSecond);
     }
 
     public LogSettings withKeyRunEntries(int newKeyRunEntries) {
+        return with(copy -> copy.keyRunEntries = newKeyRunEntries);
+    }
+
+    private LogSettings with(Consumer<Copy> change) {
+        Copy copy = new Copy(this);
+        change.accept(copy);
         return new LogSettings(
-                segmentBytes,
-                zeroFillAheadBytes,
-                entryBytes,
-                recordBytesMax,
-                commandBytesMax,
-                retention,
-                reserveBytes,
-                checkpoint,
-                newKeyRunEntries,
-                scrubBytesPerSecond,
-                backgroundThread,
-                newLogId);
+                copy.segmentBytes,
+                copy.zeroFillAheadBytes,
+                copy.entryBytes,
+                copy.recordBytesMax,
+                copy.commandBytesMax,
+                copy.retention,
+                copy.reserveBytes,
+                copy.checkpoint,
+                copy.keyRunEntries,
+                copy.scrubBytesPerSecond,
+                copy.backgroundThread,
+                copy.newLogId);
+    }
+
+    private static final class Copy {
+        int segmentBytes;
+        int zeroFillAheadBytes;
+        int entryBytes;
+        int recordBytesMax;
+        int commandBytesMax;
+        RetentionPolicy retention;
+        long reserveBytes;
+        CheckpointInterval checkpoint;
+        int keyRunEntries;
+        int scrubBytesPerSecond;
+        boolean backgroundThread;
+        long newLogId;
+
+        Copy(LogSettings from) {
+            segmentBytes = from.segmentBytes;
+            zeroFillAheadBytes = from.zeroFillAheadBytes;
+            entryBytes = from.entryBytes;
+            recordBytesMax = from.recordBytesMax;
+            commandBytesMax = from.commandBytesMax;
+            retention = from.retention;
+            reserveBytes = from.reserveBytes;
+            checkpoint = from.checkpoint;
+            keyRunEntries = from.keyRunEntries;
+            scrubBytesPerSecond = from.scrubBytesPerSecond;
+            backgroundThread = from.backgroundThread;
+            newLogId = from.newLogId;
+        }
     }
 
     private static void requireRange(String name, long value, long min, long max) {

@@ -13,7 +13,6 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
-import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Permission;
@@ -29,8 +28,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies {@link HomeChange}s to a shard that this node leads. A write is admitted only if it has the next sequence
@@ -178,7 +177,7 @@ final class HomeShard {
     private void append(
             Client client, long writeEpoch, HomeChange.AppendMessage append, Callback<HomeChange.HomeResult> callback) {
         Publication publication = append.publication();
-        Appended appended = new Appended(callback);
+        var retained = new AtomicReference<RetainedRef>(); // set on the shard thread, before the send completes
         AppendRule alongside = AppendRule.NONE;
         if (publication.retains() || publication.receipt() != null || writeEpoch != UNFENCED) {
             AtomicBatch batch = fenced(newBatch(), writeEpoch);
@@ -187,7 +186,7 @@ final class HomeShard {
             }
             if (publication.retains()) {
                 try {
-                    retain(append, batch, appended);
+                    retain(append, batch, retained);
                 } catch (MalformedMessageException tooLarge) {
                     callback.onRejected(
                             new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(tooLarge.getMessage())));
@@ -200,7 +199,8 @@ final class HomeShard {
                 new PublishingClient(client, publication.bornHost()),
                 shard,
                 new PublicationRequest(catalog, publication, List.of(publication.payload()), alongside),
-                appended);
+                ProduceCallback.mapping(
+                        callback, stored -> new HomeChange.HomeResult(false, stored.position(0), retained.get())));
     }
 
     /** Stores one message for each payload. Only for the metadata shard, whose writes need no epoch. */
@@ -209,10 +209,11 @@ final class HomeShard {
                 new PublishingClient(client, common.bornHost()),
                 shard,
                 new PublicationRequest(catalog, common, payloads, AppendRule.NONE),
-                new Appended(callback));
+                ProduceCallback.mapping(
+                        callback, stored -> new HomeChange.HomeResult(false, stored.position(0), null)));
     }
 
-    private void retain(HomeChange.AppendMessage append, AtomicBatch batch, Appended appended) {
+    private void retain(HomeChange.AppendMessage append, AtomicBatch batch, AtomicReference<RetainedRef> retained) {
         Publication publication = append.publication();
         String name = publication.name();
         if (publication.payload().length == 0) {
@@ -224,7 +225,7 @@ final class HomeShard {
             paged.putComputed(RetainedRef.PREFIX + name, RETAINED.name(), topic -> {
                 RetainedRef ref =
                         new RetainedRef(MessageLocation.of(shard.number(), tombstone.position()), 0).tombstone();
-                appended.retained = ref;
+                retained.set(ref);
                 return ref.text();
             });
             batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
@@ -239,7 +240,7 @@ final class HomeShard {
             RetainedRef ref = new RetainedRef(
                     MessageLocation.of(shard.number(), copy.position()),
                     shard.number() == 0 ? TopicDirectory.id(topic) : append.topicId());
-            appended.retained = ref;
+            retained.set(ref);
             return ref.text();
         });
     }
@@ -288,32 +289,6 @@ final class HomeShard {
     private static void submit(Client client, Command command, Callback<?> callback) {
         if (!client.submit(command)) {
             callback.onRejected(RejectedException.busy());
-        }
-    }
-
-    private static final class Appended implements ProduceCallback {
-        private final Callback<HomeChange.HomeResult> callback;
-
-        /** Set on the shard thread, before the send completes. */
-        private @Nullable RetainedRef retained;
-
-        Appended(Callback<HomeChange.HomeResult> callback) {
-            this.callback = callback;
-        }
-
-        @Override
-        public void onSuccess(StoredMessages stored) {
-            callback.onSuccess(new HomeChange.HomeResult(false, stored.position(0), retained));
-        }
-
-        @Override
-        public void onRejected(RejectedException rejection) {
-            callback.onRejected(rejection);
-        }
-
-        @Override
-        public void onUnknown(String detail) {
-            callback.onUnknown(detail);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ForwardingCallback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.HashMap;
@@ -143,11 +144,13 @@ public final class StateStore {
                         new PageCollector(callback));
     }
 
-    private static final class PageCollector implements ResponseCollector<RecordSink, OffsetReadResult> {
+    private static final class PageCollector extends ForwardingCallback<OffsetReadResult>
+            implements ResponseCollector<RecordSink, OffsetReadResult> {
         private final Callback<QueuePage> callback;
         private final Map<Long, byte[]> entries = new LinkedHashMap<>();
 
         PageCollector(Callback<QueuePage> callback) {
+            super(callback);
             this.callback = callback;
         }
 
@@ -170,16 +173,6 @@ public final class StateStore {
         public void onSuccess(OffsetReadResult read) {
             callback.onSuccess(
                     new QueuePage(entries, read.nextOffset(), read.kind() == OffsetReadResult.Kind.OUT_OF_RANGE));
-        }
-
-        @Override
-        public void onRejected(RejectedException rejection) {
-            callback.onRejected(rejection);
-        }
-
-        @Override
-        public void onUnknown(String detail) {
-            callback.onUnknown(detail);
         }
     }
 }

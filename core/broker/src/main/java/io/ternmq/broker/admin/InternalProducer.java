@@ -12,11 +12,9 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
 import java.util.Objects;
@@ -58,27 +56,18 @@ public final class InternalProducer implements Client {
     /** Sends a message and blocks until it is stored. Admin threads only. */
     public SentMessage send(ProduceRequest produceRequest) {
         CompletableFuture<SentMessage> stored = new CompletableFuture<>();
-        produceService.send(this, produceRequest, new ProduceCallback() {
-            @Override
-            public void onSuccess(StoredMessages messages) {
-                MessageRecord record = messages.record(0, new MessageRecord());
-                stored.complete(new SentMessage(
-                        Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
-                        produceRequest.topic(),
-                        messages.queueId(0),
-                        messages.offset(0)));
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                stored.completeExceptionally(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
-            }
-        });
+        Callback<SentMessage> callback = Callback.of(stored::complete, stored::completeExceptionally);
+        produceService.send(
+                this,
+                produceRequest,
+                ProduceCallback.mapping(
+                        callback,
+                        messages -> new SentMessage(
+                                Objects.requireNonNullElse(
+                                        messages.record(0, new MessageRecord()).property(PropertyNames.UNIQUE_KEY), ""),
+                                produceRequest.topic(),
+                                messages.queueId(0),
+                                messages.offset(0))));
         return ShardAccess.awaitChange(stored);
     }
 

@@ -1,8 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.request.ForwardingCallback;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.command.EncodedMessage;
@@ -14,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  * message that names the timed message and has the same delivery time. Neither message is to be delivered, so the
  * cancelling message is not stored, but its sender gets a normal send response.
  */
-final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
+final class CancelTimerCallback extends ForwardingCallback<Integer> implements StoredMessages {
     private final ProduceCallback callback;
     private final EncodedMessage message;
     private final int queueId;
 
     CancelTimerCallback(ProduceCallback callback, EncodedMessage message, int queueId) {
+        super(callback);
         this.callback = callback;
         this.message = message;
         this.queueId = queueId;
@@ -28,16 +28,6 @@ final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
     @Override
     public void onSuccess(Integer cancelledCount) {
         callback.onSuccess(this);
-    }
-
-    @Override
-    public void onRejected(RejectedException rejection) {
-        callback.onRejected(rejection);
-    }
-
-    @Override
-    public void onUnknown(String detail) {
-        callback.onUnknown(detail);
     }
 
     @Override

@@ -94,22 +94,9 @@ record AppendMessages(
     }
 
     private static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Long> callback) {
-        BrokerServices.of(shard).produce.send(client, request, new ProduceCallback() {
-            @Override
-            public void onSuccess(StoredMessages stored) {
-                callback.onSuccess(stored.baseOffset());
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                callback.onRejected(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                callback.onUnknown(detail);
-            }
-        });
+        BrokerServices.of(shard)
+                .produce
+                .send(client, request, ProduceCallback.mapping(callback, StoredMessages::baseOffset));
     }
 
     private final class Cursor implements ProduceRequest {

@@ -7,32 +7,17 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.send.StoredMessages;
 import org.jspecify.annotations.Nullable;
 
 /** @param mayCreate whether a missing topic is auto-created, if the server allows that */
 record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Sent> callback) {
-        BrokerServices.of(shard).creations.send(client, new Cursor(), new ProduceCallback() {
-            @Override
-            public void onSuccess(StoredMessages stored) {
-                callback.onSuccess(Sent.of(shard.identity().brokerName(), stored));
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                callback.onRejected(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                callback.onUnknown(detail);
-            }
-        });
+        String broker = shard.identity().brokerName();
+        ProduceCallback sent = ProduceCallback.mapping(callback, stored -> Sent.of(broker, stored));
+        BrokerServices.of(shard).creations.send(client, new Cursor(), sent);
     }
 
     /** A replicated shard deduplicates retries by message id. Redriven messages are never deduplicated. */

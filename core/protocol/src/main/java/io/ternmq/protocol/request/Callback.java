@@ -47,25 +47,14 @@ public interface Callback<T> {
      * @param next continues the request with the step's result
      */
     default <S> Callback<S> after(Consumer<S> next) {
-        Callback<T> last = this;
-        return new Callback<>() {
+        return new ForwardingCallback<>(this) {
             @Override
             public void onSuccess(S result) {
                 try {
                     next.accept(result);
                 } catch (RejectedException e) {
-                    last.onRejected(e);
+                    onRejected(e);
                 }
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                last.onRejected(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                last.onUnknown(detail);
             }
         };
     }
