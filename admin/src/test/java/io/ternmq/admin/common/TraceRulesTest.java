@@ -113,7 +113,7 @@ class TraceRulesTest implements TraceRules.Storage {
 
     @Override
     public Comparator<MessageView> tieBreak() {
-        return (one, other) -> 0;
+        return Comparator.comparingInt(stored -> 0);
     }
 
     @Override

@@ -96,7 +96,7 @@ final class DatabaseTrace implements TraceRules.Storage {
     /** Rows of different partitions have no order but their store time. */
     @Override
     public Comparator<MessageView> tieBreak() {
-        return (one, other) -> 0;
+        return Comparator.comparingInt(stored -> 0);
     }
 
     @Override
