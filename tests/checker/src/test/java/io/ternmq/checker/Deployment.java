@@ -25,8 +25,8 @@ enum Deployment {
     SHARDS(Setup.CLUSTER),
     /** Four nodes, three shards and three replicas. */
     SPREAD(Setup.CLUSTER),
-    /** Five nodes in three zones, two shards and three replicas. */
-    ZONES(Setup.CLUSTER),
+    /** One server that grows to three shards on five nodes in three zones, and then loses a zone. */
+    GROWTH(Setup.CLUSTER),
     /** A standalone server with one or two shards. */
     SERVER(Setup.SERVER),
     FILE(Setup.FILE),
@@ -48,9 +48,8 @@ enum Deployment {
                     // They wait for a minute, and can truncate the binary log that a standby needs.
                     case FULL_DISK -> this != MYSQL && this != MARIADB;
                     case SPLIT_LEADERS -> this != CLUSTER;
-                    case LOST_ZONE, SET_REPLICAS -> this == ZONES;
-                    // The released version rejects the setting node.zone.
-                    case UPGRADE -> this != ZONES;
+                    // Its own steps add nodes and shards, and the released version rejects the setting node.zone.
+                    case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
                     default -> true;
                 };
     }
@@ -82,7 +81,7 @@ enum Deployment {
             case CLUSTER -> new Layout(3, 1, 0);
             case SHARDS -> new Layout(3, 3, 0);
             case SPREAD -> new Layout(4, 3, 3);
-            case ZONES -> new Layout(5, 2, 3, true);
+            case GROWTH -> new Layout(1, 1, 0, true);
             case BACKUPS -> random.nextInt(4) == 0 ? new Layout(3, 1, 0) : new Layout(1, 1 + random.nextInt(2), 0);
             default -> new Layout(1, 1 + random.nextInt(2), 0);
         };

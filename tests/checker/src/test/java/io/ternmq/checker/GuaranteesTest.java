@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Short runs with fixed seeds. Together they cover every target and every fault, except those of five nodes. */
+/** Short runs with fixed seeds. Together they cover every target and every fault, except the steps of growth. */
 class GuaranteesTest {
     private static final Path RUNS = Path.of("target", "runs");
 
@@ -93,14 +93,14 @@ class GuaranteesTest {
     }
 
     /** Five nodes need more time and processors than a build has, so only {@code bench/check} runs this. */
-    private static Scenario zones() {
-        return once(Deployment.ZONES, Fault.SET_REPLICAS, Fault.LOST_ZONE);
+    private static Scenario growth() {
+        return new Scenario(Deployment.GROWTH, 1, 1, List.of());
     }
 
     @Test
     void theScenariosCoverEveryTargetAndFault() {
         List<Scenario> all = new ArrayList<>(scenarios());
-        all.add(zones());
+        all.add(growth());
 
         assertThat(all).extracting(Scenario::target).contains(Deployment.values());
         assertThat(all.stream().flatMap(scenario -> scenario.schedule().faults()))

@@ -5,14 +5,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The options of {@code bench/check}. */
 final class Options {
     private static final List<String> NAMES =
-            List.of("--target", "--seed", "--rounds", "--faults", "--minutes", "--parallel");
+            List.of("--target", "--seed", "--seeds", "--rounds", "--faults", "--minutes", "--parallel");
+
+    private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,8})-([1-9]\\d{0,8})");
 
     private final Map<String, String> values = new HashMap<>();
+
+    /** Includes both ends. */
+    record SeedRange(long first, long last) {}
 
     Options(List<String> words) {
         for (int i = 0; i < words.size(); i += 2) {
@@ -31,6 +38,21 @@ final class Options {
         return Optional.ofNullable(text).map(Long::valueOf);
     }
 
+    Optional<SeedRange> seeds() {
+        String text = values.get("--seeds");
+        if (text == null) {
+            return Optional.empty();
+        }
+        if (values.containsKey("--seed") || values.containsKey("--minutes")) {
+            throw new IllegalArgumentException("--seeds cannot be combined with --seed or --minutes");
+        }
+        Matcher range = RANGE.matcher(text);
+        if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {
+            throw new IllegalArgumentException("--seeds: " + text + " (expected: a range such as 1-20)");
+        }
+        return Optional.of(new SeedRange(Long.parseLong(range.group(1)), Long.parseLong(range.group(2))));
+    }
+
     /** Returns the chosen targets to which one of the chosen faults applies. */
     List<Deployment> targets() {
         List<Deployment> chosen = constants("--target", Deployment.values());
@@ -46,8 +68,8 @@ final class Options {
     }
 
     Scenario scenario(Deployment target, long seed) {
-        return new Scenario(
-                target, seed, number("--rounds").orElse(8L).intValue(), constants("--faults", Fault.values()));
+        long rounds = number("--rounds").orElse(target == Deployment.GROWTH ? 1L : 8L);
+        return new Scenario(target, seed, (int) rounds, constants("--faults", Fault.values()));
     }
 
     private <T extends Enum<T>> List<T> constants(String name, T[] all) {

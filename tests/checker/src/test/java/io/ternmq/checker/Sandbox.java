@@ -100,7 +100,8 @@ final class Sandbox {
                 .redirectErrorStream(true)
                 .redirectOutput(report.toFile())
                 .start();
-        boolean hasEnded = process.waitFor(ROUND_TIMEOUT.toSeconds() * (scenario.rounds() + 2), TimeUnit.SECONDS);
+        boolean hasEnded = process.waitFor(
+                ROUND_TIMEOUT.toSeconds() * (scenario.schedule().rounds().size() + 2), TimeUnit.SECONDS);
         boolean passed = process.destroyForcibly().waitFor() == 0;
         Files.delete(scratch);
         var result = new Result(passed, Files.readString(report) + (hasEnded ? "" : "The run timed out.\n"), output);

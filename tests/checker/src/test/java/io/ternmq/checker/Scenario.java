@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /**
  * All that determines a run, apart from timing.
  *
+ * @param rounds for the target {@code growth}, only those between its steps
  * @param faults those to draw from; empty for all that apply, with an upgrade in every fourth seed
  */
 record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
@@ -17,7 +18,10 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
         Stream<Fault> candidates = faults.isEmpty()
                 ? Stream.of(Fault.values()).filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
                 : faults.stream();
-        return Schedule.draw(seed, candidates.filter(target::survives).toList(), rounds);
+        List<Fault> survivable = candidates.filter(target::survives).toList();
+        return target == Deployment.GROWTH
+                ? Schedule.ofGrowth(seed, survivable, rounds)
+                : Schedule.draw(seed, survivable, rounds);
     }
 
     boolean upgrades() {

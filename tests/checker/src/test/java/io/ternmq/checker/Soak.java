@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The program behind {@code bench/check}: runs one seed on each target, or new seeds for some time. */
+/** The program behind {@code bench/check}: runs a range of seeds on each target, or new seeds for some time. */
 final class Soak {
     private final Options options;
     private final List<Deployment> targets;
-    private final long firstSeed;
+    private final Options.SeedRange seeds;
     private final Optional<Duration> length;
     private final long startNanos = System.nanoTime();
     private int started;
@@ -22,8 +22,9 @@ final class Soak {
     private Soak(Options options) {
         this.options = options;
         targets = options.targets();
-        firstSeed = options.number("--seed")
+        long seed = options.number("--seed")
                 .orElseGet(() -> ThreadLocalRandom.current().nextLong(1, 1_000_000));
+        seeds = options.seeds().orElse(new Options.SeedRange(seed, seed));
         length = options.number("--minutes").map(Duration::ofMinutes);
     }
 
@@ -54,7 +55,9 @@ final class Soak {
 
     private void requirePrograms() {
         for (Deployment target : targets) {
-            List<String> missing = Sandbox.missing(options.scenario(target, length.isPresent() ? 0 : firstSeed));
+            // Every fourth seed needs the released version.
+            long seed = length.isPresent() || seeds.first() < seeds.last() ? 0 : seeds.first();
+            List<String> missing = Sandbox.missing(options.scenario(target, seed));
             if (!missing.isEmpty()) {
                 throw new IllegalArgumentException("the target " + Scenario.text(target) + " needs " + missing);
             }
@@ -63,14 +66,13 @@ final class Soak {
 
     private synchronized Optional<Scenario> next() {
         boolean isOver = length.map(time -> System.nanoTime() - startNanos > time.toNanos())
-                .orElse(started == targets.size());
+                .orElse(seeds.first() + started / targets.size() > seeds.last());
         if (isOver) {
             return Optional.empty();
         }
         int number = started++;
-        // Each target goes through consecutive seeds, and no two targets share one at first.
-        long seed =
-                length.isEmpty() ? firstSeed : firstSeed + number / targets.size() + number % targets.size() * 1_001L;
+        // Each target goes through consecutive seeds. In a run for some time, no two targets share one at first.
+        long seed = seeds.first() + number / targets.size() + (length.isEmpty() ? 0 : number % targets.size() * 1_001L);
         return Optional.of(options.scenario(targets.get(number % targets.size()), seed));
     }
 
@@ -93,7 +95,12 @@ final class Soak {
             System.out.println("passed " + result.summary());
         } else {
             failed++;
-            System.out.println("FAILED " + result.report() + "Logs and history: " + result.directory());
+            boolean isBrief = seeds.first() < seeds.last() && !result.summary().isEmpty();
+            System.out.println(
+                    isBrief
+                            ? "FAILED " + result.summary() + "; see "
+                                    + result.directory().resolve("report.txt")
+                            : "FAILED " + result.report() + "Logs and history: " + result.directory());
         }
     }
 

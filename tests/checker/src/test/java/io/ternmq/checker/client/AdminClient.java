@@ -10,6 +10,9 @@ public interface AdminClient extends Client {
 
     int PARTITIONS = 2;
 
+    /** In each of three shards, after a topic that began in one shard was extended. */
+    int EXTENDED_PARTITIONS = 3;
+
     void createTopic(String topic, Map<String, String> attributes) throws Exception;
 
     void deleteTopic(String topic) throws Exception;

@@ -30,6 +30,20 @@ public final class KafkaClient implements Client {
 
     private static final int PORT = 10_906;
 
+    /** The partitions of an extended topic, by their numbers for Kafka. */
+    private static final List<Place> EXTENDED = List.of(
+            new Place(0, 0),
+            new Place(0, 1),
+            new Place(1, 0),
+            new Place(2, 0),
+            new Place(1, 1),
+            new Place(2, 1),
+            new Place(0, 2),
+            new Place(1, 2),
+            new Place(2, 2));
+
+    private record Place(int shard, int number) {}
+
     private final Map<String, Object> common;
     private final KafkaProducer<String, String> producer;
     private final KafkaConsumer<String, String> inspector;
@@ -39,6 +53,7 @@ public final class KafkaClient implements Client {
                 "bootstrap.servers",
                         hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(",")),
                 "request.timeout.ms", 5_000,
+                "metadata.max.age.ms", 10_000,
                 "socket.connection.setup.timeout.ms", 2_000,
                 "socket.connection.setup.timeout.max.ms", 2_000);
         producer = new KafkaProducer<>(
@@ -90,9 +105,12 @@ public final class KafkaClient implements Client {
 
     /** Returns the name by which the Java API knows the partition. */
     private String name(String topic, int partition) {
-        int shards = producer.partitionsFor(topic).size() / JavaClient.PARTITIONS;
-        int shard = partition % shards;
-        return "broker-a" + (shard == 0 ? "" : "-shard-" + shard) + "/" + partition / shards;
+        int count = producer.partitionsFor(topic).size();
+        int shards = count / JavaClient.PARTITIONS;
+        // The metadata may be older than the partition.
+        boolean isExtended = count == EXTENDED.size() || partition >= count;
+        Place place = isExtended ? EXTENDED.get(partition) : new Place(partition % shards, partition / shards);
+        return "broker-a" + (place.shard == 0 ? "" : "-shard-" + place.shard) + "/" + place.number;
     }
 
     /** Returns the end of a random partition, as a receipt. Call it on one thread only. */

@@ -42,12 +42,17 @@ public enum Fault {
     REPLACEMENT(Scope.PROCEDURE, fault -> procedures(fault).replace(fault.server()), CLUSTER),
     RESIZE(Scope.PROCEDURE, fault -> procedures(fault).resize(), CLUSTER),
     ADD_SHARD(Scope.PROCEDURE, fault -> procedures(fault).addShard(), CLUSTER, SERVER),
-    SET_REPLICAS(Scope.PROCEDURE, fault -> procedures(fault).setReplicas(), CLUSTER),
-    LOST_ZONE(Scope.ALONE, ProcessFaults::loseZone, CLUSTER),
     RESCUE(Scope.ALONE, fault -> procedures(fault).rescue(), CLUSTER),
     RESTORE(Scope.ALONE, fault -> procedures(fault).restore(), CLUSTER, SERVER),
     /** Only in the first round. The run then starts on the released version. */
     UPGRADE(Scope.PROCEDURE, ProcessFaults::upgrade, CLUSTER, SERVER, FILE, DATABASE),
+
+    // Only as steps of the target growth.
+    FORM_CLUSTER(Scope.PROCEDURE, fault -> procedures(fault).formCluster()),
+    EXTEND_TOPICS(Scope.PROCEDURE, fault -> procedures(fault).extendTopics()),
+    ADD_NODES(Scope.PROCEDURE, fault -> procedures(fault).addNodes()),
+    SET_REPLICAS(Scope.PROCEDURE, fault -> fault.note(procedures(fault).setReplicas())),
+    LOST_ZONE(Scope.PROCEDURE, fault -> fault.note(procedures(fault).loseZone())),
 
     BACKUP(Scope.SHARED, fault -> fault.note(fault.servers().backups().attempt()), BACKUPS),
     POINT_IN_TIME_RESTORE(Scope.PROCEDURE, fault -> restores(fault).toPointInTime(), BACKUPS),

@@ -6,11 +6,8 @@ import io.ternmq.checker.history.Type;
 import io.ternmq.checker.testbed.DatabaseTarget;
 import io.ternmq.checker.testbed.FaultLibrary.Setting;
 import io.ternmq.checker.testbed.Machine;
-import io.ternmq.checker.testbed.ServerTarget;
-import io.ternmq.checker.testbed.Testbed;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Faults of processes and their clocks. */
 final class ProcessFaults {
@@ -31,22 +28,6 @@ final class ProcessFaults {
     private static void kill(Injection fault, Machine machine) {
         machine.kill();
         fault.healLater(machine::release);
-    }
-
-    /** Kills all nodes of one zone. Every shard must elect a leader before they return. */
-    static void loseZone(Injection fault) {
-        ServerTarget servers = fault.servers();
-        Testbed.insist("spread the replicas over the zones", servers::isSpreadOverZones);
-        String zone = fault.note(servers.zone(fault.oneOf(servers.servers())));
-        List<Machine> lost = servers.servers().stream()
-                .filter(machine -> servers.zone(machine).equals(zone))
-                .toList();
-        lost.forEach(Machine::kill);
-        Testbed.insist(
-                "elect leaders without " + zone,
-                () -> IntStream.range(0, fault.shardCount())
-                        .allMatch(shard -> servers.leader(shard).isPresent()));
-        fault.healLater(() -> lost.forEach(Machine::release));
     }
 
     static void restart(Injection fault) {

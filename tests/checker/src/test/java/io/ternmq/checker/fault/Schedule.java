@@ -58,6 +58,44 @@ public record Schedule(List<Round> rounds) {
         return new Schedule(rounds);
     }
 
+    /**
+     * Returns the steps from one server to the loss of a zone. One or two faults overlap each step. The replica count
+     * either falls from five to three, or rises from three to five.
+     *
+     * @param roundCount the rounds of faults between the steps
+     */
+    public static Schedule ofGrowth(long seed, List<Fault> faults, int roundCount) {
+        var random = new Random(seed * 0x9E3779B97F4A7C15L);
+        List<Fault> steps =
+                new ArrayList<>(List.of(Fault.FORM_CLUSTER, Fault.ADD_SHARD, Fault.ADD_SHARD, Fault.EXTEND_TOPICS));
+        if (seed % 2 == 0) {
+            steps.add(Fault.SET_REPLICAS);
+        }
+        steps.addAll(List.of(Fault.ADD_NODES, Fault.SET_REPLICAS, Fault.LOST_ZONE));
+        List<Integer> gaps = random.ints(roundCount, 1, steps.size()).boxed().toList();
+
+        List<Round> rounds = new ArrayList<>();
+        for (int i = 0; i < steps.size(); i++) {
+            boolean hasShards = i > steps.indexOf(Fault.ADD_SHARD);
+            List<Fault> possible = new ArrayList<>(faults);
+            possible.removeIf(fault -> fault == Fault.SPLIT_LEADERS && !hasShards);
+            for (int n = Collections.frequency(gaps, i); n > 0 && !possible.isEmpty(); n--) {
+                Collections.shuffle(possible, random);
+                List<Fault> hand = deal(new ArrayList<>(possible), 1 + random.nextInt(FAULTS_AT_ONCE_MAX));
+                rounds.add(round(random, hand, false));
+            }
+            Collections.shuffle(possible, random);
+            Stream<Fault> beside = possible.stream()
+                    .filter(fault -> fault.scope == Scope.SHARED)
+                    .limit(1 + random.nextInt(FAULTS_AT_ONCE_MAX - 1));
+            List<Fault> hand = Stream.concat(Stream.of(steps.get(i)), beside).toList();
+            // A step destroys no copy of the data, so the next round need not wait for the recovery from it.
+            boolean awaitsRecovery = i == steps.size() - 1 || random.nextInt(3) == 0;
+            rounds.add(new Round(entries(random, hand), awaitsRecovery, Duration.ZERO));
+        }
+        return new Schedule(rounds);
+    }
+
     private static List<Fault> deal(List<Fault> deck, int count) {
         List<Fault> hand = new ArrayList<>(List.of(deck.remove(0)));
         while (hand.size() < count && hand.get(0).scope != Scope.ALONE) {
@@ -77,14 +115,18 @@ public record Schedule(List<Round> rounds) {
         return faults.stream().allMatch(fault -> fault.scope == Scope.SHARED);
     }
 
-    private static Round round(Random random, List<Fault> faults, boolean mustRecover) {
-        List<Entry> entries = faults.stream()
+    private static List<Entry> entries(Random random, List<Fault> faults) {
+        return faults.stream()
                 .map(fault -> new Entry(
                         fault,
                         Duration.ofMillis(faults.size() == 1 ? 0 : random.nextInt(2_500)),
                         Duration.ofMillis(500 + random.nextInt(8_000)),
                         random.nextLong()))
                 .toList();
+    }
+
+    private static Round round(Random random, List<Fault> faults, boolean mustRecover) {
+        List<Entry> entries = entries(random, faults);
         boolean awaitsRecovery = mustRecover || !areShared(faults) || random.nextBoolean();
         // Some rules apply only to a period without faults.
         boolean isQuiet = awaitsRecovery && random.nextInt(4) == 0;

@@ -30,4 +30,28 @@ class ScheduleTest {
             assertThat(procedures).isLessThanOrEqualTo(round.awaitsRecovery() ? 1 : 0);
         });
     }
+
+    @Property(seed = "1", tries = 200)
+    void faultsOverlapEachStepOfGrowthAndARecoveryFollowsTheLostZone(@ForAll long seed) {
+        List<Fault> faults = faults(Setup.CLUSTER).stream()
+                .filter(fault -> fault != Fault.ADD_SHARD)
+                .toList();
+        Schedule schedule = Schedule.ofGrowth(seed, faults, 2);
+
+        assertThat(schedule.faults())
+                .startsWith(Fault.FORM_CLUSTER)
+                .containsSubsequence(
+                        Fault.ADD_SHARD,
+                        Fault.ADD_SHARD,
+                        Fault.EXTEND_TOPICS,
+                        Fault.ADD_NODES,
+                        Fault.SET_REPLICAS,
+                        Fault.LOST_ZONE);
+        assertThat(schedule.rounds())
+                .filteredOn(round -> !faults.contains(round.entries().get(0).fault()))
+                .hasSize(schedule.rounds().size() - 2)
+                .allSatisfy(step -> assertThat(step.entries()).hasSizeBetween(2, 3))
+                .last()
+                .matches(Schedule.Round::awaitsRecovery);
+    }
 }

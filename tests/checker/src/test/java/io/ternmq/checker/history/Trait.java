@@ -9,6 +9,8 @@ public enum Trait {
     DEDUPLICATED,
     /** The topic deletes messages once they are consumed. */
     RETAINED_UNTIL_CONSUMED,
+    /** The operator extends the topic to new shards, which moves its ordering keys. */
+    EXTENSIBLE,
     /** The group handles the messages of an ordering key in order. */
     ORDERED,
     /** The group starts at the oldest message. */

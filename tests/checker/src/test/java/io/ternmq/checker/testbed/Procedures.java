@@ -1,7 +1,14 @@
 package io.ternmq.checker.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.history.HistoryReader;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Trait;
+import io.ternmq.checker.history.Type;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,14 +99,67 @@ public final class Procedures {
         awaitMembers();
     }
 
-    /** Changes from three replicas to five, or back, and crashes one node meanwhile. */
-    public void setReplicas() {
+    /** Changes to three replicas, or from three to five, and crashes one node meanwhile. Returns the new count. */
+    public int setReplicas() {
         int replicas = target.layout().replicas() == 3 ? 5 : 3;
         Testbed.insist("set the replicas", () -> target.setReplicas(replicas, random));
         Machine victim = members.get(random.nextInt(members.size()));
         victim.setCrashPoint(1 + random.nextInt(60), random.nextBoolean());
         victim.awaitCrashPoint(CRASH_POINT_TIMEOUT);
         awaitMembers();
+        return replicas;
+    }
+
+    /** Restarts a standalone server as a cluster of one, and lets two nodes join. One of the three crashes. */
+    public void formCluster() {
+        Machine first = members.get(0);
+        first.stop();
+        List<Machine> added = target.admit(2);
+        target.bootstrap(first, List.of(first));
+        added.forEach(target::join);
+        startAll(members);
+    }
+
+    /** Lets two nodes join at once. One of them crashes. */
+    public void addNodes() {
+        List<Machine> added = target.admit(2);
+        added.forEach(target::join);
+        startAll(added);
+    }
+
+    private void startAll(List<Machine> machines) {
+        Machine victim = machines.get(random.nextInt(machines.size()));
+        machines.stream().filter(machine -> !machine.equals(victim)).forEach(Machine::release);
+        startThroughCrashPoints(victim, 30, target.layout().shards(), random);
+        awaitMembers();
+    }
+
+    /** Extends topics to all shards. Only one gets a command of its own, because each costs the start of a JVM. */
+    public void extendTopics() {
+        Testbed testbed = target.testbed();
+        List<String> topics = new HistoryReader(testbed.output())
+                .read().stream(Type.CREATE_TOPIC)
+                        .filter(Trait.EXTENSIBLE::isIn)
+                        .map(Operation::topic)
+                        .toList();
+        String byCommand = topics.get(random.nextInt(topics.size()));
+        for (String topic : topics) {
+            Recorder.Call call = testbed.recorder()
+                    .invoke(Operation.of("run", Type.EXTEND_TOPIC).topic(topic));
+            Testbed.insist(
+                    "extend " + topic,
+                    () -> target.setPartitions(
+                            topic, AdminClient.EXTENDED_PARTITIONS, topic.equals(byCommand), random));
+            call.complete(Outcome.OK);
+        }
+    }
+
+    /** Kills all nodes of one zone for the rest of the run, and returns the zone. */
+    public String loseZone() {
+        Testbed.insist("spread the replicas over the zones", target::isSpreadOverZones);
+        String zone = target.zone(members.get(random.nextInt(members.size())));
+        target.lose(zone);
+        return zone;
     }
 
     /** Rebuilds the cluster from the longest logs. Every node survives, so nothing may be lost. */

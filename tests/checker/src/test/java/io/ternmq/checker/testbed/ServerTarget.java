@@ -18,22 +18,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Processes of {@code tern server}: one standalone server, or the nodes of a cluster and a spare machine. */
 public final class ServerTarget implements Target {
     static final int PORT = 10_911;
     private static final int PORTS_PER_SHARD = 10;
     private static final int ZONES = 3;
+    private static final int GROWN_NODES = 5;
     private static final int LAG_ENTRIES_MAX = 50;
     private static final JsonNode EMPTY = MissingNode.getInstance();
 
     private final Testbed testbed;
     private final Applications applications;
+    private final Layout initial;
     private volatile Layout layout;
     private final Version applicationVersion;
     private final List<String> settings = new ArrayList<>();
     private final List<Machine> hosts;
     private final List<Machine> members = new CopyOnWriteArrayList<>();
+    private final List<Machine> lost = new CopyOnWriteArrayList<>();
     private final Map<Machine, Version> versions = new ConcurrentHashMap<>();
     private final Map<Machine, List<String>> bootstrapFlags = new ConcurrentHashMap<>();
     private final Optional<NodeCertificates> certificates;
@@ -41,8 +45,11 @@ public final class ServerTarget implements Target {
     private final Backups backups;
     private final Rest rest = new Rest(Duration.ofSeconds(2));
 
-    /** @param replicas 0 for every node */
-    public record Layout(int nodes, int shards, int replicas, boolean hasZones) {
+    /**
+     * @param replicas 0 for every node
+     * @param grows whether there are machines for five nodes in three zones
+     */
+    public record Layout(int nodes, int shards, int replicas, boolean grows) {
         public Layout(int nodes, int shards, int replicas) {
             this(nodes, shards, replicas, false);
         }
@@ -62,9 +69,11 @@ public final class ServerTarget implements Target {
             Random random) {
         this.testbed = testbed;
         this.applications = applications;
+        this.initial = layout;
         this.layout = layout;
         this.applicationVersion = applicationVersion;
-        hosts = IntStream.rangeClosed(1, layout.isCluster() ? layout.nodes() + 1 : 1)
+        int hostCount = layout.isCluster() ? layout.nodes() + 1 : 1;
+        hosts = IntStream.rangeClosed(1, layout.grows() ? GROWN_NODES : hostCount)
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
                 .toList();
         members.addAll(hosts.subList(0, layout.nodes()));
@@ -75,16 +84,7 @@ public final class ServerTarget implements Target {
                 "transaction.timeout=3s",
                 "transaction.check-interval=5s",
                 "transaction.check-max=1000"));
-        settings.addAll(
-                layout.isCluster()
-                        ? List.of(
-                                "cluster.shards=" + layout.shards(),
-                                "cluster.replicas=" + layout.replicas(),
-                                // With several shards, a small machine is too busy for the default.
-                                "cluster.election-timeout=" + (layout.shards() == 1 ? "1s" : "2s"),
-                                "cluster.balance-delay=20s")
-                        : List.of("server.shards=" + layout.shards()));
-        certificates = layout.isCluster() && random.nextInt(3) == 0
+        certificates = hosts.size() > 1 && random.nextInt(3) == 0
                 ? Optional.of(new NodeCertificates(testbed.scratch(), hosts))
                 : Optional.empty();
         hosts.forEach(host -> versions.put(host, version));
@@ -100,7 +100,7 @@ public final class ServerTarget implements Target {
             member.release();
         }
         Testbed.insist("start the servers", this::isInSync);
-        if (layout.isCluster()) {
+        if (hosts.size() > 1) {
             watchElections();
         }
         applications.start(applicationVersion, "tern://" + address(), hosts);
@@ -157,13 +157,45 @@ public final class ServerTarget implements Target {
         List<String> command =
                 version.tern("server", "--data", machine.data(), "--host", machine.address(), "--port", PORT);
         command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
-        settings.forEach(setting -> command.addAll(List.of("--set", setting)));
-        if (layout.hasZones()) {
-            command.addAll(List.of("--set", "node.zone=" + zone(machine)));
-        }
-        certificates.ifPresent(files ->
-                command.addAll(List.of("--config", files.settings(machine).toString())));
+        Stream.concat(settings.stream(), layoutSettings(machine).stream())
+                .forEach(setting -> command.addAll(List.of("--set", setting)));
+        certificates
+                .filter(files -> layout.isCluster())
+                .ifPresent(files -> command.addAll(
+                        List.of("--config", files.settings(machine).toString())));
         machine.install(command);
+    }
+
+    /** They keep naming the initial numbers of shards and replicas. */
+    private List<String> layoutSettings(Machine machine) {
+        if (!layout.isCluster()) {
+            return List.of("server.shards=" + initial.shards());
+        }
+        List<String> all = new ArrayList<>(List.of(
+                "cluster.shards=" + initial.shards(),
+                "cluster.replicas=" + initial.replicas(),
+                // With several shards, a small machine is too busy for the default.
+                "cluster.election-timeout=" + (initial.shards() == 1 && !initial.grows() ? "1s" : "2s"),
+                "cluster.balance-delay=20s"));
+        if (layout.grows()) {
+            all.add("node.zone=" + zone(machine));
+        }
+        return all;
+    }
+
+    /** Makes the next hosts members, and returns them. They are still held down. */
+    List<Machine> admit(int count) {
+        List<Machine> added = hosts.subList(members.size(), members.size() + count);
+        members.addAll(added);
+        layout = new Layout(members.size(), layout.shards(), layout.replicas(), layout.grows());
+        return added;
+    }
+
+    /** Kills the zone's nodes for good. The cluster still lists them as replicas. */
+    void lose(String zone) {
+        lost.addAll(members.stream().filter(member -> zone(member).equals(zone)).toList());
+        lost.forEach(Machine::kill);
+        members.removeAll(lost);
     }
 
     /** Runs {@code tern} on the machine, and returns its output if it succeeds. */
@@ -184,41 +216,65 @@ public final class ServerTarget implements Target {
         return tern(member, words.toArray()).isPresent();
     }
 
-    /** Asks a random member once to add a shard. The servers' settings keep naming the initial count. */
+    /** Asks a random member once to add a shard. */
     boolean addShard(int shardCount, Random random) {
         Machine member = members.get(random.nextInt(members.size()));
         boolean isAdded = tern(
                         member, "cluster", "add-shard", "--shards", shardCount, "--connect", brokerAddress(member))
                 .isPresent();
         if (isAdded) {
-            layout = new Layout(layout.nodes(), shardCount, layout.replicas(), layout.hasZones());
+            layout = new Layout(layout.nodes(), shardCount, layout.replicas(), layout.grows());
         }
         return isAdded;
     }
 
-    /** Asks a random member once to change the replica count. The servers' settings keep naming the initial count. */
+    /** Asks a random member once to change the replica count. */
     boolean setReplicas(int replicas, Random random) {
         Machine member = members.get(random.nextInt(members.size()));
         boolean isSet = tern(member, "cluster", "set-replicas", replicas, "--connect", brokerAddress(member))
                 .isPresent();
         if (isSet) {
-            layout = new Layout(layout.nodes(), layout.shards(), replicas, layout.hasZones());
+            layout = new Layout(layout.nodes(), layout.shards(), replicas, layout.grows());
         }
         return isSet;
     }
 
-    public String zone(Machine machine) {
+    /** Asks a random member once to give the topic this many partitions in each shard. */
+    boolean setPartitions(String topic, int count, boolean byCommand, Random random) {
+        Machine member = members.get(random.nextInt(members.size()));
+        if (byCommand) {
+            return tern(member, "topic", "set", topic, "--queues", count, "--connect", brokerAddress(member))
+                    .isPresent();
+        }
+        try {
+            var unused = rest.call(member.address(), "PUT", "topics/" + topic, "{\"partitions\": " + count + "}");
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    String zone(Machine machine) {
         return "zone-" + hosts.indexOf(machine) % ZONES;
     }
 
-    /** Returns whether all replicas are in sync, and each zone has fewer than half of each shard's. */
-    public boolean isSpreadOverZones() {
-        return isInSync()
-                && IntStream.range(0, layout.shards())
-                        .mapToObj(shard ->
-                                replicasOf(shard).stream().map(this::zone).toList())
-                        .allMatch(zones ->
-                                zones.stream().allMatch(zone -> 2 * Collections.frequency(zones, zone) < zones.size()));
+    /**
+     * Returns whether each zone has fewer than half of each shard's replicas, and no more of them will move. During a
+     * move, a zone can hold two replicas of four.
+     */
+    boolean isSpreadOverZones() {
+        List<List<Machine>> shards =
+                IntStream.range(0, layout.shards()).mapToObj(this::replicasOf).toList();
+        List<Machine> all = shards.stream().flatMap(List::stream).toList();
+        boolean isSpread = shards.stream()
+                .map(replicas -> replicas.stream().map(this::zone).toList())
+                .allMatch(zones -> zones.size() == layout.replicas()
+                        && zones.stream().allMatch(zone -> 2 * Collections.frequency(zones, zone) < zones.size()));
+        boolean isBalanced = members.stream()
+                .allMatch(one -> members.stream()
+                        .filter(other -> zone(other).equals(zone(one)))
+                        .allMatch(other -> Collections.frequency(all, one) - Collections.frequency(all, other) <= 1));
+        return isSpread && isBalanced && isInSync();
     }
 
     /** Asks once for a transfer, which may fail. */
@@ -281,9 +337,12 @@ public final class ServerTarget implements Target {
                 .findFirst();
     }
 
-    /** Returns the machines that store the shard, as its leader sees them, or none if no leader responds. */
+    /** Returns the surviving machines that store the shard, as its leader sees them, or none if no leader responds. */
     public List<Machine> replicasOf(int shard) {
-        return hosts.stream().filter(replicas(shard)::containsKey).toList();
+        return hosts.stream()
+                .filter(replicas(shard)::containsKey)
+                .filter(host -> !lost.contains(host))
+                .toList();
     }
 
     private Map<Machine, JsonNode> replicas(int shard) {
@@ -324,7 +383,9 @@ public final class ServerTarget implements Target {
 
     private boolean isInSync(int shard) {
         Map<Machine, JsonNode> replicas = replicas(shard);
-        return replicas.size() == (layout.replicas() == 0 ? members.size() : layout.replicas())
+        boolean isComplete = replicas.size() == (layout.replicas() == 0 ? members.size() : layout.replicas());
+        lost.forEach(replicas::remove);
+        return isComplete
                 && members.containsAll(replicas.keySet())
                 && replicas.values().stream()
                         .allMatch(replica -> replica.path("role").asText().matches("leader|follower")

@@ -9,6 +9,7 @@ import io.ternmq.checker.workload.Member.Group;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,7 +109,13 @@ final class Topics {
         }
     }
 
-    private static void create(
+    /** Ordered topics keep their partitions, which shows that a new shard moves no key. */
+    private boolean isExtensible(String topic) {
+        return protocols.stream()
+                .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
+    }
+
+    private void create(
             Actor actor,
             JavaClient client,
             String topic,
@@ -116,10 +123,14 @@ final class Topics {
             Set<Trait> traits,
             Duration retention) {
         Loop.untilDone(topic, () -> client.createTopic(topic, attributes));
+        Set<Trait> all = new HashSet<>(traits);
+        if (isExtensible(topic)) {
+            all.add(Trait.EXTENSIBLE);
+        }
         actor.recorder()
                 .record(actor.operation(Type.CREATE_TOPIC)
                         .topic(topic)
-                        .key(Trait.key(traits))
+                        .key(Trait.key(all))
                         .value(Time.micros(retention)));
     }
 }
