@@ -291,6 +291,15 @@ class NodeAdminTest {
             assertThat(owner().messages().search(message.offsetId(), 10, 0))
                     .extracting(MessageView::id)
                     .containsExactly(message.id());
+            MessageView other = all.stream()
+                    .filter(each -> !each.broker().equals(message.broker()))
+                    .findFirst()
+                    .orElseThrow();
+            String samePosition =
+                    other.offsetId().substring(0, 16) + message.offsetId().substring(16);
+            assertThat(owner().messages().search(samePosition, 10, 0))
+                    .extracting(MessageView::id)
+                    .doesNotContain(message.id());
         }
     }
 
