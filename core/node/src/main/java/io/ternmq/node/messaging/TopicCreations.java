@@ -115,7 +115,7 @@ final class TopicCreations {
                     } else if (node.router().metadata().isLeaderOutdated()
                             || (failure instanceof RejectedException rejection
                                     && RpcServer.isUnknownRequest(rejection))) {
-                        end(key, null); // in an older version, each shard creates its own topic
+                        end(key, null); // this shard then answers as in the older version
                     } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {
                         end(key, rejection);
                     } else {

@@ -115,7 +115,7 @@ public final class TopicRoutes {
      */
     public List<ShardRoute> others(String name) {
         boolean isTemplate = name.equals(Names.TEMPLATE_TOPIC);
-        // A leader of an older version would create the topic in its own shard only.
+        // A leader of an older version rejects a send that needs the metadata shard to create its topic.
         if (isTemplate && (local(name) == null || !router.shards().stream().allMatch(TopicRoutes::isUpgraded))) {
             return List.of();
         }

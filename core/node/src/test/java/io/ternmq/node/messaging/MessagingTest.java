@@ -171,6 +171,7 @@ final class MessagingTest {
             awaitWatches(node, "orders", 1);
 
             start(node, sendTo(0, "other", Map.of(PropertyNames.TAGS, "other"))).join();
+            node.topic(2, ORDERS);
             start(node, sendTo(2, "late", Map.of(PropertyNames.TAGS, "wanted"))).join();
 
             assertThat(bodies(received.join())).containsExactly("late");
