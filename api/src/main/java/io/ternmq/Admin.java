@@ -35,7 +35,8 @@ public interface Admin {
     Optional<TopicDescription> topic(String name);
 
     /**
-     * Creates a topic, or changes the partition count of an existing one.
+     * Creates a topic, or changes the partition count of an existing one. Ordered consumers still get the messages of
+     * each ordering group in order.
      *
      * @param name the topic name
      * @param partitions the partition count, 1 to 1,024; messages in removed partitions stay readable

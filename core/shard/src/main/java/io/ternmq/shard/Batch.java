@@ -27,6 +27,7 @@ import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class Batch implements Decision, StagedChanges.Target {
     private final TimedDelivery timed;
     private final Leases leases;
     private final ShardMemory memory;
+    private final BooleanSupplier areReplicasUpgraded;
     private final Consumer<Throwable> errorHandler;
     private final IntArrayList appendedQueues = new IntArrayList();
     private final RecordOutput recordOutput = new RecordOutput();
@@ -83,8 +85,10 @@ final class Batch implements Decision, StagedChanges.Target {
             TimedDelivery timed,
             Leases leases,
             ShardMemory memory,
+            BooleanSupplier areReplicasUpgraded,
             Consumer<Throwable> errorHandler) {
         this.memory = memory;
+        this.areReplicasUpgraded = areReplicasUpgraded;
         this.log = log;
         this.state = state;
         this.progress = progress;
@@ -257,6 +261,11 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public CommandLimits limits() {
         return log.limits();
+    }
+
+    @Override
+    public boolean areReplicasUpgraded() {
+        return areReplicasUpgraded.getAsBoolean();
     }
 
     @Override

@@ -150,7 +150,17 @@ final class ShardLoop {
         this.housekeeping = new Housekeeping(
                 settings, log, progress, leases, retentionTask, new DeletionSweep(log, state, timed, transactions));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
-        this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
+        this.batch = new Batch(
+                log,
+                state,
+                progress,
+                waiters,
+                delayed,
+                timed,
+                leases,
+                memory,
+                opened::areReplicasUpgraded,
+                listener::commandFailed);
     }
 
     /** Creates the system topics and publishes the recovered state. Call before the first iteration. */

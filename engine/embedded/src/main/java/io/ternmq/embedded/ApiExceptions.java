@@ -6,6 +6,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.protocol.request.ErrorCode;
 
 /** Maps the shard's error codes to API exceptions. */
@@ -35,6 +36,7 @@ final class ApiExceptions {
                 // the broker no longer knows a transaction that has already ended, so its outcome is unknown
                 new OutcomeUnknownException(detail);
             case BUSY -> new BusyException(detail);
+            case STALE_ROUTE -> new StaleRouteException(detail);
             case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
             case STOPPED -> new ClosedException(detail);
         };

@@ -55,6 +55,11 @@ final class EmbeddedProduceRequest implements ProduceRequest {
     }
 
     @Override
+    public int routeSize() {
+        return messages.get(0).routeSize();
+    }
+
+    @Override
     public int count() {
         return messages.size();
     }

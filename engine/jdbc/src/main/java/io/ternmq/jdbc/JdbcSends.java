@@ -65,10 +65,10 @@ record JdbcSends(
         }
         if (topic.deduplicationMs() > 0) {
             return deduplicated
-                    .append(topic, part.partition(), List.of(row), List.of(message.id()))
+                    .append(topic, part.partition(), List.of(row), List.of(message.id()), message.routeSize())
                     .thenApply(receipts -> receipts.get(0));
         }
-        return appender.append(part.partition(), List.of(row))
+        return appender.append(part.partition(), List.of(row), message.routeSize())
                 .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
     }
 
@@ -127,9 +127,10 @@ record JdbcSends(
                     topic,
                     partition,
                     rows,
-                    messages.stream().map(OutgoingMessage::id).toList());
+                    messages.stream().map(OutgoingMessage::id).toList(),
+                    messages.get(0).routeSize());
         }
-        return appender.append(partition, rows)
+        return appender.append(partition, rows, messages.get(0).routeSize())
                 .thenApply(stored -> IntStream.range(0, rows.size())
                         .mapToObj(i ->
                                 new SendReceipt(messages.get(i).id(), partition, stored.first() + i, Optional.empty()))
@@ -143,7 +144,7 @@ record JdbcSends(
         NewMessage row = MessageRows.of(message, clock.millis());
         long delayMs = delayMs(message.message());
         SendReceipt receipt = transactions.with(resource, connection -> {
-            Supplier<SendReceipt> insert = () -> insert(connection, part, message.id(), row, delayMs);
+            Supplier<SendReceipt> insert = () -> insert(connection, part, message, row, delayMs);
             try {
                 return topic.deduplicationMs() == 0
                         ? insert.get()
@@ -157,9 +158,11 @@ record JdbcSends(
         return receipt;
     }
 
-    private SendReceipt insert(Connection connection, JdbcPartition part, String id, NewMessage row, long delayMs) {
+    private SendReceipt insert(
+            Connection connection, JdbcPartition part, OutgoingMessage message, NewMessage row, long delayMs) {
+        String id = message.id();
         if (delayMs <= 0) {
-            waiting.join(connection, part.id(), row);
+            waiting.join(connection, part.id(), row, message.routeSize());
             return new SendReceipt(id, part.partition(), -1, Optional.empty());
         }
         long dueMs = databaseClock.nowMs() + delayMs;

@@ -16,6 +16,7 @@ import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.messaging.FindUnfinished;
 import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
@@ -64,6 +65,7 @@ public final class ShardServer implements AutoCloseable {
             LiveSettings settings = runtime.services().settings();
             closers.push(settings.subscribe(limits -> shard.setLimits(limits.runningShard())));
             shard.setPeerGroups(FindOtherGroups.peersOf(runtime.node(), plan.number()));
+            shard.leases().setPeerProgress(FindUnfinished.peersOf(runtime.node(), plan.number()));
             if (plan.mqtt() != null) {
                 long expiryMs = plan.mqttSessionExpiryMsMax();
                 shard.setHolds(nowMs ->

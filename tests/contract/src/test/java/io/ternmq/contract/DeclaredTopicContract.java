@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
@@ -17,8 +18,13 @@ import io.ternmq.SendReceipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +51,84 @@ abstract class DeclaredTopicContract extends TopicContract {
         List<ReceivedMessage> received = new ArrayList<>();
         await().until(() -> received.addAll(receive(4)) && received.size() >= stored);
         return received;
+    }
+
+    @Test
+    void afterAddingPartitionsOnlyAnUnfinishedKeyWaits() {
+        List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
+        Map<String, Partition> before = new HashMap<>();
+        keys.forEach(key -> before.put(key, mq.send(ordered(key, 0)).partition()));
+        mq.admin().putTopic(topic, 7);
+        String slow = keys.stream()
+                .filter(key -> !mq.send(ordered(key, 1)).partition().equals(before.get(key)))
+                .toList()
+                .get(0);
+
+        Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
+        try (Receiver receiver = mq.receiver(group, topic).ordered().open()) {
+            List<Lease> unfinished = new ArrayList<>();
+            await().until(() -> {
+                for (Lease lease : receiver.receive(1, Duration.ofMinutes(2), Duration.ofMillis(200))) {
+                    note(handled, lease.message());
+                    if (lease.message().orderingGroup().orElseThrow().equals(slow)) {
+                        unfinished.add(lease);
+                    } else {
+                        lease.ack();
+                    }
+                }
+                return handled.values().stream().mapToInt(List::size).sum() >= 2 * keys.size() - 1;
+            });
+            assertThat(handled.remove(slow)).containsExactly(0);
+            assertThat(handled.values()).hasSize(keys.size() - 1).containsOnly(List.of(0, 1));
+            assertThat(receiver.receive(1, SOON, Duration.ofMillis(200))).isEmpty();
+
+            unfinished.get(0).ack();
+            assertThat(receiver.receive(1, SOON, SOON))
+                    .extracting(lease -> lease.message().text())
+                    .containsExactly("1");
+        }
+    }
+
+    @Test
+    void pipelinedSendsStayInOrderWhileThePartitionCountChanges() {
+        int keys = 16;
+        int rounds = 60;
+        List<Integer> counts = List.of(7, 3, 9);
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        CompletableFuture<?> change = CompletableFuture.completedFuture(true);
+        for (int round = 0; round < rounds; round++) {
+            if (round % 20 == 10) {
+                int count = counts.get(round / 20);
+                change.join();
+                change = CompletableFuture.runAsync(() -> mq.admin().putTopic(topic, count));
+            }
+            for (int key = 0; key < keys; key++) {
+                calls.add(mq.sendAsync(ordered("k" + key, round)));
+            }
+            if (round % 3 == 0) {
+                calls.get(calls.size() - 1).join();
+            }
+        }
+        change.join();
+        calls.forEach(CompletableFuture::join);
+
+        Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
+        mq.consumer(group)
+                .on(topic, message -> note(handled, message))
+                .ordered()
+                .start();
+        await().until(() -> handled.values().stream().mapToInt(List::size).sum() == keys * rounds);
+        assertThat(handled.values())
+                .containsOnly(IntStream.range(0, rounds).boxed().toList());
+    }
+
+    private Message ordered(String key, int number) {
+        return Message.to(topic).orderingGroup(key).body(Integer.toString(number));
+    }
+
+    private static void note(Map<String, List<Integer>> handled, ReceivedMessage message) {
+        handled.computeIfAbsent(message.orderingGroup().orElseThrow(), key -> new CopyOnWriteArrayList<>())
+                .add(Integer.valueOf(message.text()));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -72,10 +73,13 @@ public final class MetadataReplicator {
         boolean isComplete = true;
         for (TopicConfig topic : snapshot.topics()) {
             Topic known = target.topic(topic.name());
-            if (known == null || !known.config().equals(topic)) {
+            Integer epoch = snapshot.epoch(topic);
+            if (known == null
+                    || !known.config().equals(topic)
+                    || (epoch != null && epoch != TopicFences.epoch(target, known))) {
                 isComplete &= attempt.test(
                         "topic " + topic.name(),
-                        () -> change(shard, snapshot, decision -> StateCommands.copyTopic(decision, topic)));
+                        () -> change(shard, snapshot, decision -> StateCommands.copyTopic(decision, topic, epoch)));
             }
         }
         for (GroupConfig group : snapshot.groups()) {
@@ -101,7 +105,7 @@ public final class MetadataReplicator {
                 return false;
             }
             decision.requireSpace(Decision.RECORDS_BYTES);
-            settings.decidePut(MetadataVersions.SNAPSHOT, Long.toString(snapshot.version()))
+            settings.decidePut(Deletion.APPLIED_VERSION, Long.toString(snapshot.version()))
                     .ifPresent(decision::append);
             change.accept(decision);
             return true;

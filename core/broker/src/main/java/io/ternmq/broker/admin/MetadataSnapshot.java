@@ -1,21 +1,38 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.Fences;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicFences;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata shard's topics and groups, or some of them, at one version.
  *
  * @param deletions those that a shard has to apply first, in order
+ * @param epochs the epoch of each topic that has {@link Fences}; null if an older node has sent the snapshot
  */
 public record MetadataSnapshot(
-        long version, List<Deletion> deletions, List<TopicConfig> topics, List<GroupConfig> groups) {
+        long version,
+        List<Deletion> deletions,
+        List<TopicConfig> topics,
+        List<GroupConfig> groups,
+        @Nullable Map<String, Integer> epochs) {
+
+    /** Returns null if the snapshot does not tell. */
+    @Nullable
+    Integer epoch(TopicConfig topic) {
+        return epochs == null ? null : epochs.getOrDefault(topic.name(), 0);
+    }
     /** Takes a snapshot for the target shard. The source may be any replica of the metadata shard, however stale. */
     static MetadataSnapshot of(Catalog source, Catalog target) {
         return source.read(() -> new MetadataSnapshot(
@@ -25,7 +42,8 @@ public record MetadataSnapshot(
                         .map(Topic::config)
                         .filter(topic -> Names.isShardedTopic(topic.name()))
                         .toList(),
-                List.copyOf(source.groups())));
+                List.copyOf(source.groups()),
+                epochs(source, source.topics().stream())));
     }
 
     /** Like {@link #of}, for several target shards, and only with the topics and groups of these names. */
@@ -39,7 +57,13 @@ public record MetadataSnapshot(
                         .filter(Objects::nonNull)
                         .map(Topic::config)
                         .toList(),
-                names.stream().map(source::group).filter(Objects::nonNull).toList()));
+                names.stream().map(source::group).filter(Objects::nonNull).toList(),
+                epochs(source, names.stream().map(source::topic).filter(Objects::nonNull))));
+    }
+
+    private static Map<String, Integer> epochs(Catalog source, Stream<Topic> topics) {
+        return topics.filter(topic -> TopicFences.epoch(source, topic) > 0)
+                .collect(Collectors.toMap(Topic::name, topic -> TopicFences.epoch(source, topic), Math::max));
     }
 
     private static long version(Catalog source) {

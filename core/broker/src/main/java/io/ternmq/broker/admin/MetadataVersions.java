@@ -13,9 +13,6 @@ final class MetadataVersions {
     /** In the metadata shard: raised when its log has lost its end, so that versions keep increasing. */
     static final SettingKey BASE = new SettingKey(Deletion.NAMESPACE, "version-base");
 
-    /** In any other shard: the version of the newest snapshot that the shard has begun to apply. */
-    static final SettingKey SNAPSHOT = new SettingKey(Deletion.NAMESPACE, "version");
-
     private static final SettingKey TOPICS_DELETED = new SettingKey(Deletion.NAMESPACE, "topics-deleted");
     private static final SettingKey GROUPS_DELETED = new SettingKey(Deletion.NAMESPACE, "groups-deleted");
 
@@ -46,7 +43,7 @@ final class MetadataVersions {
     /** Returns the lowest version of a snapshot that includes every change that the shard has applied. */
     long snapshotMin() {
         long deleted = Math.max(deleted(Deletion.Kind.TOPIC), deleted(Deletion.Kind.GROUP));
-        return Math.max(get(SNAPSHOT, 0), deleted + 1);
+        return Math.max(get(Deletion.APPLIED_VERSION, 0), deleted + 1);
     }
 
     private long get(SettingKey key, long absent) {

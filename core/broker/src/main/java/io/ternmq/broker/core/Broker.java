@@ -239,7 +239,7 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Caches {@link #peerShards} for the send path, because a cluster rebuilds that list on each call. */
-    private List<PeerShard> recentPeerShards() {
+    public List<PeerShard> recentPeerShards() {
         RecentPeers recent = recentPeers;
         long second = shard.timeMs() / 1_000;
         if (recent == null || recent.second != second) {

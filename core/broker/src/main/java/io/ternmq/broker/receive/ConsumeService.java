@@ -11,6 +11,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
@@ -188,6 +189,14 @@ public final class ConsumeService {
         client.principal().requireViewGroup(group);
         client.submit(
                 broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)), callback);
+    }
+
+    /** See {@link io.ternmq.shard.lease.PeerProgress}. */
+    public void findUnfinished(
+            Client client, String group, String topic, List<Integer> epochs, Callback<List<Unfinished>> callback) {
+        client.submit(
+                broker.shard().leases().findUnfinished(group, topic, epochs, new LoopCallback<>(client, callback)),
+                callback);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
@@ -32,10 +33,12 @@ import io.ternmq.shard.timer.PlaceTimers;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.transaction.TransactionEnd;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,7 @@ public final class ProduceService {
     private final Predicate<String> isOutsidePartitionMap;
     private final DuplicateLookup duplicates;
     private final Placement placement;
+    private final RouteCheck routes;
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
@@ -69,13 +73,14 @@ public final class ProduceService {
                 broker.membership().locks()::isHeldBy,
                 broker.traffic()::stored,
                 broker::isOutsidePartitionMap,
-                duplicates);
+                duplicates,
+                broker::recentPeerShards);
     }
 
     /** @param consumesInOrder tests whether a group is currently consuming in order */
     public ProduceService(
             Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
-        this(shard, options, consumesInOrder, listener, topic -> false, DuplicateLookup.NONE);
+        this(shard, options, consumesInOrder, listener, topic -> false, DuplicateLookup.NONE, List::of);
     }
 
     private ProduceService(
@@ -84,7 +89,9 @@ public final class ProduceService {
             Predicate<String> consumesInOrder,
             StoredListener listener,
             Predicate<String> isOutsidePartitionMap,
-            DuplicateLookup duplicates) {
+            DuplicateLookup duplicates,
+            Supplier<List<PeerShard>> peers) {
+        this.routes = new RouteCheck(shard.catalog(), peers);
         this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
         this.shard = shard;
@@ -198,8 +205,14 @@ public final class ProduceService {
         long nowMs = shard.timeMs();
         SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
         check(produceRequest, topic, properties);
-        Request request =
-                new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
+        Request request = new Request(
+                client,
+                answer,
+                topic,
+                queueId(produceRequest, topic, writer),
+                properties.kind(),
+                nowMs,
+                routes.check(topic, produceRequest.routeSize()));
         if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
             deadLetter(produceRequest, request, writer, nowMs);
         } else if (properties.isCancelling() && properties.isTimed()) {
@@ -221,7 +234,8 @@ public final class ProduceService {
             submit(
                     produceRequest,
                     placement.immediate(
-                            new Request(request.client(), request.callback(), deadLetters, 0, request.kind(), nowMs),
+                            new Request(
+                                    request.client(), request.callback(), deadLetters, 0, request.kind(), nowMs, null),
                             writer),
                     nowMs);
         }
@@ -266,7 +280,13 @@ public final class ProduceService {
                 if (request == null) {
                     int queueId = queueId(produceRequest, topic, writer);
                     request = new Request(
-                            client, answer, topic, queueId, writer.properties().kind(), nowMs);
+                            client,
+                            answer,
+                            topic,
+                            queueId,
+                            writer.properties().kind(),
+                            nowMs,
+                            routes.check(topic, produceRequest.routeSize()));
                 } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
                     throw new RejectedException(
                             ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");

@@ -13,6 +13,7 @@ import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -44,8 +45,16 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
      * One send.
      *
      * @param sentMs when the request started, on the shard's monotonic clock
+     * @param route null unless the sender has chosen the queue by an ordering key
      */
-    record Request(Client client, ProduceCallback callback, Topic topic, int queueId, MessageType kind, long sentMs) {
+    record Request(
+            Client client,
+            ProduceCallback callback,
+            Topic topic,
+            int queueId,
+            MessageType kind,
+            long sentMs,
+            RouteCheck.@Nullable Checked route) {
         int queueNo() {
             return topic.queueNo(queueId);
         }
@@ -98,6 +107,11 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
 
     Request request() {
         return request;
+    }
+
+    @Override
+    protected boolean isAdmitted(Decision decision) {
+        return request.route == null || request.route.admits(this, decision);
     }
 
     @Override

@@ -88,6 +88,7 @@ public final class Messaging {
                 AwaitPartitions.class,
                 AppendMessages.class,
                 FindOffset.class,
+                FindUnfinished.class,
                 PartitionDirectory.CreateTopicOnUse.class);
     }
 
@@ -147,9 +148,14 @@ public final class Messaging {
             ProduceRequest request,
             String key,
             ProduceCallback callback) {
-        TopicLayout layout = chooser.isSharded(request.topic()) ? chooser.layout(request.topic()) : null;
-        ShardHandle target = layout != null && layout.isUnified() ? chooser.byOrderingKey(layout, key) : null;
-        sendTo(caller, arrivedAt, target, profile, request, callback);
+        TopicLayout layout = chooser.layout(request.topic());
+        if (layout == null || (chooser.isSharded(request.topic()) && !layout.isUnified())) {
+            send(caller, arrivedAt, request, callback);
+        } else { // also to this shard, because only a routed send is redirected when the partition count changes
+            ShardHandle target =
+                    chooser.isSharded(request.topic()) ? chooser.byOrderingKey(layout, key) : router.metadata();
+            forward(caller, arrivedAt, target, profile, request, callback);
+        }
     }
 
     /**
@@ -166,21 +172,20 @@ public final class Messaging {
             ProduceCallback callback) {
         TopicLayout layout = chooser.isCompacted(request.topic()) ? chooser.layout(request.topic()) : null;
         ShardHandle target = layout == null ? null : chooser.byCompactedKey(layout, MessageKeys.join(keys));
-        sendTo(caller, arrivedAt, target, profile, request, callback);
+        if (target == null || target.number() == arrivedAt.number()) {
+            send(caller, arrivedAt, request, callback);
+        } else {
+            forward(caller, arrivedAt, target, profile, request, callback);
+        }
     }
 
-    /** @param target null for the shard that received the messages */
-    private void sendTo(
+    private void forward(
             Caller caller,
             LocalShard arrivedAt,
-            @Nullable ShardHandle target,
+            ShardHandle target,
             Profile profile,
             ProduceRequest request,
             ProduceCallback callback) {
-        if (target == null || target.number() == arrivedAt.number()) {
-            send(caller, arrivedAt, request, callback);
-            return;
-        }
         MessageFields fields = new MessageFields();
         List<Outgoing> messages = new ArrayList<>(request.count());
         for (int i = 0; i < request.count(); i++) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * caller's event loop.
  */
 final class RoutedSend implements Callback<Sent> {
-    /** How long a shard may take to replicate a new topic from the metadata shard. */
+    /** How long a shard may take to replicate a new or changed topic from the metadata shard. */
     private static final long REPLICATION_MS_MAX = 3_000;
 
     private static final long RETRY_MS = 25;
@@ -29,6 +29,7 @@ final class RoutedSend implements Callback<Sent> {
     private final Callback<Sent> callback;
     private ShardHandle shard;
     private boolean isKeyed;
+    private int routeSize;
     private boolean mayFailOver;
     private @Nullable Iterator<ShardHandle> alternatives;
     private long waitedMs;
@@ -52,10 +53,10 @@ final class RoutedSend implements Callback<Sent> {
         String orderingKey = send.property(PropertyNames.SHARDING_KEY);
         if (broker != null) {
             storeIn(chooser.named(broker, send.topic()));
+        } else if (send.partition() == Send.ANY_PARTITION && orderingKey != null) {
+            storeInOrder(orderingKey);
         } else if (send.partition() != Send.ANY_PARTITION || !chooser.isSharded(send.topic())) {
             storeIn(router.metadata());
-        } else if (orderingKey != null) {
-            storeByKey(layout -> chooser.byOrderingKey(layout, orderingKey));
         } else if (clientsId != null || mayBeCompacted()) {
             storeByKey(layout -> withoutOrderingKey(layout, clientsId));
         } else {
@@ -84,6 +85,28 @@ final class RoutedSend implements Callback<Sent> {
         storeIn(first);
     }
 
+    /** Tells the shard the partition count that the key was mapped with, so that it can reject an outdated choice. */
+    private void storeInOrder(String orderingKey) {
+        if (chooser.isSharded(send.topic())) {
+            storeByKey(layout -> {
+                routeSize = chooser.routeSize(layout);
+                return chooser.byOrderingKey(layout, orderingKey);
+            });
+        } else {
+            TopicLayout layout = chooser.layout(send.topic());
+            routeSize = layout == null ? 0 : chooser.routeSize(layout);
+            storeIn(router.metadata());
+        }
+    }
+
+    private void redirect() {
+        try {
+            start(null);
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+    }
+
     /**
      * Stores the messages in the shard that their key maps to. A missing topic is created first, because the
      * key-to-shard mapping depends on the topic's settings.
@@ -104,7 +127,7 @@ final class RoutedSend implements Callback<Sent> {
         shard = target;
         // Another shard's rejection lets the send move on, instead of waiting there for the topic's creation.
         boolean mayCreate = send.profile().createsTopics() && (target.number() == 0 || send.broker() != null);
-        var unused = target.call(caller, new StoreMessages(send, mayCreate), this);
+        var unused = target.call(caller, new StoreMessages(send, mayCreate, routeSize), this);
     }
 
     @Override
@@ -120,6 +143,9 @@ final class RoutedSend implements Callback<Sent> {
         } else if (isKeyed && code == ErrorCode.UNKNOWN_TOPIC && shard.number() != 0 && waitedMs < REPLICATION_MS_MAX) {
             waitedMs += RETRY_MS;
             caller.callerLoop().later(RETRY_MS, () -> storeIn(shard));
+        } else if (code == ErrorCode.STALE_ROUTE && waitedMs < REPLICATION_MS_MAX) {
+            waitedMs += RETRY_MS;
+            caller.callerLoop().later(RETRY_MS, this::redirect);
         } else if (mayFailOver && isOfOneShard(code) && alternatives().hasNext()) {
             storeIn(alternatives().next());
         } else {

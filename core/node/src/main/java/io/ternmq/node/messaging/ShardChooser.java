@@ -79,6 +79,11 @@ final class ShardChooser {
         return topic != null && topic.isCompacted();
     }
 
+    /** Returns the number of partitions that ordering keys are mapped to. */
+    int routeSize(TopicLayout layout) {
+        return partitions(layout).shardCount() * layout.writeQueues();
+    }
+
     private PartitionMap partitions(TopicLayout layout) {
         PartitionMap map = layout.partitions();
         return map == null ? PartitionMap.over(router.count()) : map;

@@ -11,8 +11,11 @@ import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import org.jspecify.annotations.Nullable;
 
-/** @param mayCreate whether a missing topic is auto-created, if the server allows that */
-record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent> {
+/**
+ * @param mayCreate whether a missing topic is auto-created, if the server allows that
+ * @param routeSize see {@link ProduceRequest#routeSize}
+ */
+record StoreMessages(Send send, boolean mayCreate, int routeSize) implements ShardRequest<Sent> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Sent> callback) {
         String broker = shard.identity().brokerName();
@@ -44,6 +47,11 @@ record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent>
         @Override
         public boolean requiresQueue() {
             return send.partition() != Send.ANY_PARTITION;
+        }
+
+        @Override
+        public int routeSize() {
+            return routeSize;
         }
 
         @Override

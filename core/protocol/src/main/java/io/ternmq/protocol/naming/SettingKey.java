@@ -21,7 +21,7 @@ public record SettingKey(String namespace, String key) {
     /** MQTT persistent sessions and retained messages. */
     public static final String MQTT = "TERN_MQTT";
 
-    /** The topics' partition maps, and which topics use the unified key mapping. */
+    /** The topics' partition maps and fences, and which topics use the unified key mapping. */
     public static final String PARTITIONER = "TERN_PARTITIONER";
 
     /**

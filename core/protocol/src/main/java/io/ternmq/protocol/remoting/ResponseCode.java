@@ -35,5 +35,8 @@ public final class ResponseCode {
     /** The request was not executed; the client repeats it on a new connection. */
     public static final int GO_AWAY = 1500;
 
+    /** TernMQ's own code, only for a send that has the field {@link SendRequest#ROUTE_SIZE}. */
+    public static final int STALE_ROUTE = 9001;
+
     private ResponseCode() {}
 }

@@ -15,6 +15,9 @@ public final class SendRequest {
      */
     public static final String WITHOUT_IDS = "noIds";
 
+    /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.send.ProduceRequest#routeSize}. */
+    public static final String ROUTE_SIZE = "routeSize";
+
     private static final byte[] NO_BYTES = {};
     /** The long names, in the order of their one-letter names: index 0 is 'a'. */
     private static final String[] LONG_NAMES = {
@@ -64,6 +67,7 @@ public final class SendRequest {
     private boolean unitMode;
     private int maxReconsumeTimes;
     private boolean batch;
+    private int routeSize;
 
     public SendRequest(NameCache names) {
         this.names = names;
@@ -93,6 +97,8 @@ public final class SendRequest {
         unitMode = booleanValue(frame, UNIT_MODE);
         maxReconsumeTimes = intValue(frame, MAX_RECONSUME_TIMES, -1);
         batch = frame.code() == RequestCode.SEND_BATCH_MESSAGE || booleanValue(frame, BATCH);
+        int routeField = frame.fields().find(ROUTE_SIZE);
+        routeSize = routeField < 0 ? 0 : Math.max(0, frame.intValue(ROUTE_SIZE, routeField));
         return this;
     }
 
@@ -156,6 +162,11 @@ public final class SendRequest {
     /** Returns whether the body is a {@link io.ternmq.protocol.message.BatchBody}. */
     public boolean isBatch() {
         return batch;
+    }
+
+    /** Returns 0 if unspecified. */
+    public int routeSize() {
+        return routeSize;
     }
 
     private void findLetters(HeaderFields fields) {

@@ -39,6 +39,8 @@ public enum ErrorCode {
     UNAUTHENTICATED(Kind.FORBIDDEN),
     /** A limit was reached; the request may succeed if retried shortly. */
     BUSY(Kind.BUSY),
+    /** The topic's partition count is changing, or has changed since the sender chose the partition. */
+    STALE_ROUTE(Kind.BUSY),
     /** The disk is full. Reads still work, and writes resume once space is available. */
     DISK_FULL(Kind.READ_ONLY),
     /**

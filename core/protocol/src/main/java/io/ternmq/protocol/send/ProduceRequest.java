@@ -31,6 +31,14 @@ public interface ProduceRequest {
         return false;
     }
 
+    /**
+     * Returns the number of partitions, in all shards, among which the sender has chosen by the ordering key. The
+     * request is rejected if the topic has another number. 0 turns that check off.
+     */
+    default int routeSize() {
+        return 0;
+    }
+
     /** Returns the number of messages, which is known before any is decoded. */
     int count();
 

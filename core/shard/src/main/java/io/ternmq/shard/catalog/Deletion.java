@@ -15,6 +15,9 @@ public record Deletion(Kind kind, String name, long version) {
     /** The namespace of the settings with which shards coordinate their metadata. */
     public static final String NAMESPACE = "TERN_SHARDS";
 
+    /** In every shard but the metadata shard: the version of the newest metadata that the shard has begun to apply. */
+    public static final SettingKey APPLIED_VERSION = new SettingKey(NAMESPACE, "version");
+
     public enum Kind {
         TOPIC("deleting-topic "),
         GROUP("deleting-group "),

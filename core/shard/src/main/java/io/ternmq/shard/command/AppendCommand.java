@@ -71,12 +71,17 @@ public abstract class AppendCommand extends Command {
             reject(ErrorCode.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
         } else if (isCompacted && !Arrays.stream(messages).allMatch(message -> message.hasKeyIn(queueNo))) {
             reject(ErrorCode.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
-        } else if (rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
+        } else if (isAdmitted(decision) && rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
             storeTimeMs = decision.nowMs();
             for (EncodedMessage message : messages) {
                 rule.append(message, queueNo, decision);
             }
         }
+    }
+
+    /** Makes the subclass's own checks. If one fails, it must reject this command. */
+    protected boolean isAdmitted(Decision decision) {
+        return true;
     }
 
     private long compactedBytes() {

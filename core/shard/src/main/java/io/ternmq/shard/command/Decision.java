@@ -37,6 +37,9 @@ public interface Decision {
 
     long nextOffset(int queueNo);
 
+    /** Returns whether no replica of the shard runs an earlier version. */
+    boolean areReplicasUpgraded();
+
     /** Returns whether a client may write that many bytes; if not, the command has been rejected. */
     boolean admitsWrite(Command command, long bytes);
 

@@ -58,6 +58,7 @@ public final class ExactPartitions {
             StateCommands.requireMemory(decision, config);
             decision.requireSpace(Decision.RECORDS_BYTES);
             StateCommands.putSetting(decision, PartitionMaps.key(topic), map.toString());
+            FenceChanges.beginEpoch(decision, topic);
             decision.state().topics().decidePut(config).ifPresent(decision::append);
             return Objects.requireNonNull(decision.state().topics().get(name));
         });

@@ -11,7 +11,6 @@ import io.ternmq.shard.catalog.ShardCounts;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.state.Settings;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,18 +57,23 @@ public final class PartitionMapChanges {
         settings.decidePut(AddedShard.KEY, added.toString()).ifPresent(decision::append);
     }
 
-    /** Extends a topic that gains queues to the shards that it lacks. Its keys move anyway at that moment. */
-    static void beforeChange(Decision decision, Topic topic, TopicConfig config) {
+    /**
+     * Extends a topic that gains queues to the shards that it lacks, and returns whether it did. Its keys move anyway at
+     * that moment.
+     */
+    static boolean beforeChange(Decision decision, Topic topic, TopicConfig config) {
         if (config.queueCount() <= topic.queueCount() || !Names.isShardedTopic(topic.name())) {
-            return;
+            return false;
         }
         int shardCount = ShardCounts.parse(decision.state().settings().get(ShardCounts.KEY))
                 .latest();
         PartitionMap map = storedMap(decision, topic);
-        if (map != null && map.shardCount() < shardCount) {
-            String extended = map.extendedTo(shardCount, topic.queueCount()).toString();
-            StateCommands.putSetting(decision, PartitionMaps.key(topic), extended);
+        if (map == null || map.shardCount() >= shardCount) {
+            return false;
         }
+        String extended = map.extendedTo(shardCount, topic.queueCount()).toString();
+        StateCommands.putSetting(decision, PartitionMaps.key(topic), extended);
+        return true;
     }
 
     /** Returns null if the server has only ever had one shard, and the topic has no map of its own. */
@@ -81,10 +85,12 @@ public final class PartitionMapChanges {
                 : PartitionMap.parse(own);
     }
 
-    /** Deletes the map of a topic that is being deleted, if it has one of its own. */
+    /** Deletes the map and the fences of a topic that is being deleted, if it has any. */
     static void beforeDeletion(Decision decision, String name) {
-        Optional.ofNullable(decision.state().topics().get(name))
-                .flatMap(topic -> decision.state().settings().decideDelete(PartitionMaps.key(topic)))
-                .ifPresent(decision::append);
+        Topic topic = decision.state().topics().get(name);
+        if (topic != null) {
+            decision.state().settings().decideDelete(PartitionMaps.key(topic)).ifPresent(decision::append);
+            FenceChanges.delete(decision, topic);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.shard.command;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Attributes;
@@ -304,11 +305,22 @@ public final class StateCommands {
         Topic existing = decision.state().topics().get(config.name());
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
-        return copyTopic(decision, Attributes.portable(config));
+        return storeTopic(decision, Attributes.portable(config));
     }
 
-    /** Like {@link #putTopic}, for a topic that the metadata shard has accepted, perhaps by an older version's rules. */
-    public static Topic copyTopic(Decision decision, TopicConfig config) {
+    /**
+     * Like {@link #putTopic}, for a topic that the metadata shard has accepted, perhaps by an older version's rules.
+     *
+     * @param epoch the epoch of the topic's {@link Fences} in the metadata shard; null if an older node has sent the topic
+     */
+    public static void copyTopic(Decision decision, TopicConfig config, @Nullable Integer epoch) {
+        Topic topic = storeTopic(decision, config);
+        if (epoch != null) {
+            FenceChanges.copyEpoch(decision, topic, epoch);
+        }
+    }
+
+    private static Topic storeTopic(Decision decision, TopicConfig config) {
         Topic existing = decision.state().topics().get(config.name());
         if (existing == null) {
             rejectIfBeingDeleted(decision, Deletion.Kind.TOPIC, config.name());
@@ -317,7 +329,10 @@ public final class StateCommands {
         if (existing == null) {
             beginUnifiedMapping(decision);
         } else {
-            PartitionMapChanges.beforeChange(decision, existing, config);
+            boolean isExtended = PartitionMapChanges.beforeChange(decision, existing, config);
+            if (isExtended || config.writeQueues() != existing.config().writeQueues()) {
+                FenceChanges.beginEpoch(decision, existing);
+            }
         }
         decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
         return Objects.requireNonNull(decision.state().topics().get(config.name()));

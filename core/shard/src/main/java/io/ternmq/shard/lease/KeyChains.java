@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,15 @@ final class KeyChains {
     /** Returns the lease's chain. Do not modify it. */
     Deque<MessageLease> of(MessageLease messageLease) {
         return byKey.getOrDefault(messageLease.orderingKey(), NONE);
+    }
+
+    /** Collects the keys that have a message before the offset. */
+    void addKeysBefore(long offset, Set<Long> keys) {
+        for (Deque<MessageLease> chain : byKey.values()) {
+            if (chain.element().offset() < offset) {
+                keys.add(chain.element().orderingKey());
+            }
+        }
     }
 
     /** Returns a copy of the first messages of the lease's chain. */

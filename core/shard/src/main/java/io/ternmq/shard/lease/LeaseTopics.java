@@ -53,12 +53,20 @@ final class LeaseTopics {
     private final PendingProgress progress;
     private final QueueClaims claims;
     private final InFlightLimit inFlight;
+    private final OrderBarriers barriers;
     private volatile LongPredicate recent = position -> true;
     private final Map<String, Map<String, TopicLeases>> groups = new HashMap<>();
     private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
     private int queueCount;
 
-    LeaseTopics(Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, InFlightLimit inFlight) {
+    LeaseTopics(
+            Leases leases,
+            CommitLog log,
+            PendingProgress progress,
+            QueueClaims claims,
+            InFlightLimit inFlight,
+            OrderBarriers barriers) {
+        this.barriers = barriers;
         this.inFlight = inFlight;
         this.claims = claims;
         this.leases = leases;
@@ -203,6 +211,7 @@ final class LeaseTopics {
         queueCount++;
         byQueueNo.computeIfAbsent(queueNo, no -> new ArrayList<>(1)).add(topic);
         progress.lease(topic.group(), topic.name(), queueId, queue);
+        barriers.onOffset(queue);
         return queue;
     }
 
@@ -261,6 +270,7 @@ final class LeaseTopics {
 
     private void drop(QueueLeases queue) {
         TopicLeases topic = queue.topic();
+        barriers.onOffset(queue);
         queue.clear();
         topic.remove(queue);
         queueCount--;

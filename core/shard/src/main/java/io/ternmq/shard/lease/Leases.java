@@ -2,6 +2,7 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
@@ -48,6 +49,7 @@ public final class Leases {
     private final boolean isReplicated;
     private final Deadlines deadlines;
     private final LeaseTopics topics;
+    private final OrderBarriers barriers;
     private final ReceiveAttemptCache receiveAttemptCache = new ReceiveAttemptCache();
     private final ReaderAdmission readers;
     private final Lanes lanes;
@@ -78,10 +80,12 @@ public final class Leases {
         this.progress = progress;
         this.deadlines = new Deadlines();
         this.inFlight = new InFlightLimit(inFlightMax);
-        this.topics = new LeaseTopics(this, log, progress, claims, inFlight);
+        this.barriers = new OrderBarriers(this, log.queues(), progress);
+        this.topics = new LeaseTopics(this, log, progress, claims, inFlight, barriers);
         this.readers = new ReaderAdmission(topics, claims);
         this.lanes = new Lanes(deadlines, this::laneEnded);
-        this.waits = new LeasePolls(topics, lanes, deadlines, new MessageSelector(log, topics, receiveAttemptCache));
+        this.waits = new LeasePolls(
+                topics, lanes, deadlines, new MessageSelector(log, topics, barriers, receiveAttemptCache));
         this.failedMessages = new FailedMessages(log, state);
         this.overflow = new InFlightOverflow(log, state, inFlight);
     }
@@ -94,6 +98,16 @@ public final class Leases {
      */
     public void setRecencyTest(LongPredicate recent) {
         topics.setRecencyTest(recent);
+    }
+
+    /** Makes ordered consumers wait for the other shards too, after a topic's partition count has changed. */
+    public void setPeerProgress(PeerProgress peers) {
+        barriers.setPeers(peers);
+    }
+
+    /** Responds to another shard's {@link PeerProgress}, with one element for each epoch. */
+    public Command findUnfinished(String group, String topic, List<Integer> epochs, Outcome<List<Unfinished>> outcome) {
+        return StateCommand.read(outcome, d -> barriers.report(group, topic, epochs, state));
     }
 
     /** Acknowledges the messages still held under the handle. */
@@ -341,6 +355,7 @@ public final class Leases {
     /** Updates the leases and waiting requests that depend on an applied record. */
     public void applied(ControlRecord record) {
         topics.applied(record).forEach(waits::expire);
+        barriers.applied(record);
         if (record instanceof QueuesTrimmed trimmed) {
             topics.trimmed(trimmed, state);
         }

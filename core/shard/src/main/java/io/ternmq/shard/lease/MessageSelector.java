@@ -29,11 +29,14 @@ final class MessageSelector {
 
     private final CommitLog log;
     private final LeaseTopics topics;
+    private final OrderBarriers barriers;
     private final ReceiveAttemptCache receiveAttemptCache;
     private final Search.Sources sources;
     private int requestCounter;
 
-    MessageSelector(CommitLog log, LeaseTopics topics, ReceiveAttemptCache receiveAttemptCache) {
+    MessageSelector(
+            CommitLog log, LeaseTopics topics, OrderBarriers barriers, ReceiveAttemptCache receiveAttemptCache) {
+        this.barriers = barriers;
         this.receiveAttemptCache = receiveAttemptCache;
         this.log = log;
         this.topics = topics;
@@ -93,17 +96,18 @@ final class MessageSelector {
 
     /** Returns whether any message is deliverable, ignoring tags. */
     boolean hasDeliverable(AwaitLeasable command, TopicLeases topic, Decision decision) {
-        Search search = search(command.request(), tagHash -> true);
-        if (hasDeliverable(search, topic, command.request(), decision)) {
+        LeasePoll.Request request = command.request();
+        List<QueueLeases> queues = queues(topic, request, decision);
+        if (hasDeliverable(search(request, tagHash -> true, topic, decision), queues)) {
             return true;
         }
-        TopicLeases retries = retries(command.request(), decision);
-        return retries != null && hasDeliverable(search, retries, anyOf(retries, command.request()), decision);
+        TopicLeases retries = retries(request, decision);
+        return retries != null
+                && hasDeliverable(search(request, tagHash -> true), queues(retries, anyOf(retries, request), decision));
     }
 
-    private boolean hasDeliverable(Search search, TopicLeases topic, LeasePoll.Request from, Decision decision) {
-        return queues(topic, from, decision).stream()
-                .anyMatch(queue -> queue.selection().hasDeliverable(search));
+    private static boolean hasDeliverable(Search search, List<QueueLeases> queues) {
+        return queues.stream().anyMatch(queue -> queue.selection().hasDeliverable(search));
     }
 
     private void chooseRetries(DeliveryBatch batch, AcquireLeases command, Decision decision) {
@@ -124,7 +128,13 @@ final class MessageSelector {
     }
 
     private Search search(LeasePoll.Request request, IntPredicate tagFilter) {
-        return new Search(request.topic(), request.member().lane(), tagFilter, sources);
+        return new Search(request.topic(), request.member().lane(), tagFilter, sources, null, 0);
+    }
+
+    /** Returns the search in the requested topic. Call after {@link #queues}, which gives a new group its offsets. */
+    private Search search(LeasePoll.Request request, IntPredicate tagFilter, TopicLeases topic, Decision decision) {
+        OrderBarrier barrier = request.ordered() ? barriers.closed(topic, decision) : null;
+        return new Search(request.topic(), request.member().lane(), tagFilter, sources, barrier, decision.nowMs());
     }
 
     /** Returns the state of the group's retry topic if the request includes retries, otherwise null. */
@@ -150,10 +160,13 @@ final class MessageSelector {
     }
 
     private void choose(DeliveryBatch batch, LeasePoll.Request request, TopicLeases topic, Decision decision) {
-        Search search = search(request, request.tagFilter());
         if (request.ordered()) {
-            chooseOrdered(batch, search, queues(topic, request, decision));
-        } else if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
+            List<QueueLeases> queues = queues(topic, request, decision);
+            chooseOrdered(batch, search(request, request.tagFilter(), topic, decision), queues);
+            return;
+        }
+        Search search = search(request, request.tagFilter());
+        if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
             queues(topic, 0, request, decision).stream()
                     .sorted(Comparator.comparingInt(QueueLeases::queueId).reversed())
                     .forEach(queue -> choose(batch, search, topic, List.of(queue)));

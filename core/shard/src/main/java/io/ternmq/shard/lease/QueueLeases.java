@@ -201,6 +201,7 @@ final class QueueLeases implements LeasedQueue {
     MessageLease open(long offset) {
         MessageLease messageLease = new MessageLease(this, offset);
         put(messageLease);
+        topic.onProgress(queueId, nextOffset);
         nextOffset = offset + 1;
         return messageLease;
     }
@@ -228,6 +229,7 @@ final class QueueLeases implements LeasedQueue {
 
     /** Treats all messages from the next offset up to the given one as acknowledged. */
     void skipTo(long offset) {
+        topic.onProgress(queueId, nextOffset);
         nextOffset = offset;
         if (open.size() == 0) {
             floorOffset = offset;
@@ -305,6 +307,7 @@ final class QueueLeases implements LeasedQueue {
             journal.closed(messageLease.offset());
         }
         audiences.assign(messageLease, Audience.UNREAD);
+        topic.onProgress(queueId, messageLease.offset());
         if (messageLease.offset() == floorOffset) {
             advanceFloor();
         }
@@ -457,6 +460,7 @@ final class QueueLeases implements LeasedQueue {
     KeyChains beginOrder(RoutingReader routingReader) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
+        topic.onProgress(queueId, floorOffset);
         open.all().stream()
                 .sorted(Comparator.comparingLong(MessageLease::offset))
                 .forEach(messageLease -> {

@@ -196,7 +196,10 @@ final class QueueSelection {
         int count = 0;
         for (MessageLease messageLease : chain) {
             boolean isFree = messageLease.isVisible() || messageLease.state() == MessageLease.State.ACKNOWLEDGED;
-            if (batch.isFull() || !isFree || !audiences.isFor(audiences.read(messageLease, search.routing()), search)) {
+            if (batch.isFull()
+                    || !isFree
+                    || search.isHeld(messageLease)
+                    || !audiences.isFor(audiences.read(messageLease, search.routing()), search)) {
                 break;
             }
             if (!chooseIfPresent(messageLease, batch, search)) {
@@ -217,10 +220,11 @@ final class QueueSelection {
 
     private @Nullable MessageLease firstOfItsKey(KeyChains chains, Search search) {
         for (MessageLease messageLease = poll(search); messageLease != null; messageLease = poll(search)) {
-            if (chains.isFirst(messageLease)) {
+            if (!chains.isFirst(messageLease)) {
+                messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
+            } else if (!search.hold(messageLease)) {
                 return messageLease;
             }
-            messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
         }
         return null;
     }
@@ -255,13 +259,14 @@ final class QueueSelection {
      * were no new messages or the in-flight limit is reached.
      */
     private boolean admit(Search search) {
-        if (!queue.hasCapacity()) {
+        int countMax = search.readable(queue, RoutingReader.COUNT_MAX);
+        if (countMax == 0 || !queue.hasCapacity()) {
             return false;
         }
         IndexEntries entries = search.entries();
         RoutingReader routingReader = search.routing();
         boolean byLane = usesLanes();
-        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), RoutingReader.COUNT_MAX, entries);
+        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), countMax, entries);
         if (entries.firstOffset() > queue.nextOffset()) {
             queue.skipTo(entries.firstOffset());
         }
@@ -302,7 +307,9 @@ final class QueueSelection {
     /** Returns whether a message is deliverable to the requester, ignoring tags. */
     boolean hasDeliverable(Search search) {
         if (!usesLanes()) {
-            return (queue.hasCapacity() && queue.nextOffset() < search.queues().maxOffset(queue.queueNo()))
+            return (queue.hasCapacity()
+                            && queue.nextOffset() < search.queues().maxOffset(queue.queueNo())
+                            && search.readable(queue, 1) > 0)
                     || ready.hasReady(audience -> audiences.isFor(audience, search));
         }
         boolean isRead = audiences.readAll(search.routing());

@@ -8,6 +8,7 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.partition.Unfinished;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -93,12 +94,7 @@ final class RoutingReader {
     }
 
     private static long keyOf(MessageRecord record) {
-        String key = find(record, PropertyNames.SHARDING_KEY);
-        long hash = 1_125_899_906_842_597L;
-        for (int i = 0; key != null && i < key.length(); i++) {
-            hash = 31 * hash + key.charAt(i);
-        }
-        return hash;
+        return Unfinished.hash(find(record, PropertyNames.SHARDING_KEY));
     }
 
     private static @Nullable String find(MessageRecord record, String name) {

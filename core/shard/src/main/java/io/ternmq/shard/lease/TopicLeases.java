@@ -31,6 +31,7 @@ final class TopicLeases {
     private boolean signalled;
     private long popTimeMinMs;
     private long recheckTimer = Deadlines.NONE;
+    private @Nullable OrderBarrier barrier;
 
     TopicLeases(Leases leases, InFlightLimit.GroupQuota inFlight, String group, String name) {
         this.leases = leases;
@@ -162,6 +163,18 @@ final class TopicLeases {
 
     void clearSignal() {
         signalled = false;
+    }
+
+    /** @param newBarrier the barrier to notify of the group's progress; null while it holds nothing */
+    void setBarrier(@Nullable OrderBarrier newBarrier) {
+        barrier = newBarrier;
+    }
+
+    /** Called when the group has read, skipped or finished a queue's message. */
+    void onProgress(int queueId, long offset) {
+        if (barrier != null) {
+            barrier.onProgress(queueId, offset);
+        }
     }
 
     boolean usesLanes() {

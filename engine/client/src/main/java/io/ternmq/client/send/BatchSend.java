@@ -64,6 +64,7 @@ final class BatchSend extends Request implements RequestBatcher {
         if (listeners.size() == COUNT_MAX
                 || body.length() + message.batchedBytes() > BYTES_MAX
                 || message.sysFlag() != first.sysFlag()
+                || (message.routeSize() != 0 && message.routeSize() != first.routeSize())
                 || (hasKey != firstHasKey
                         && !accumulator
                                 .keylessTopics()

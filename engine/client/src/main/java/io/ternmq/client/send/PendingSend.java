@@ -6,6 +6,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -108,6 +109,10 @@ abstract class PendingSend extends Request {
                     ResponseCode.SERVICE_NOT_AVAILABLE -> {
                 context.routes().invalidate(encoded.partition().topic());
                 yield WireErrors.changeFailed(what, response);
+            }
+            case ResponseCode.STALE_ROUTE -> {
+                context.routes().invalidate(encoded.partition().topic());
+                yield new StaleRouteException("cannot " + what + ": " + response.remark());
             }
             default -> WireErrors.rejected(what, response);
         };

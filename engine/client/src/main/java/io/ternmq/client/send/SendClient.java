@@ -184,7 +184,8 @@ public final class SendClient {
 
     private WireMessage encode(Partition partition, OutgoingMessage message, byte[] properties, long bornMs) {
         Bodies.Encoded body = bodies.encode(message.body());
-        return new WireMessage(partition, message.id(), properties, body.bytes(), 0, body.sysFlag(), bornMs);
+        return new WireMessage(
+                partition, message.id(), properties, body.bytes(), 0, body.sysFlag(), bornMs, message.routeSize());
     }
 
     /**
@@ -193,7 +194,8 @@ public final class SendClient {
      */
     private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
         byte[] properties = PropertiesText.encode(message);
-        return new WireMessage(partition, message.id(), properties, message.body(), 0, 0, clock.time());
+        return new WireMessage(
+                partition, message.id(), properties, message.body(), 0, 0, clock.time(), message.routeSize());
     }
 
     private static void rejectDelayed(OutgoingMessage message, String where) {

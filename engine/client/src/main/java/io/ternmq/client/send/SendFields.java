@@ -25,7 +25,7 @@ final class SendFields {
 
     private static RequestWriter write(
             RequestWriter out, int code, SendContext context, WireMessage encoded, byte[] properties) {
-        return out.begin(code)
+        RequestWriter request = out.begin(code)
                 .field("a", context.producerGroup())
                 .field("b", encoded.partition().topic())
                 .field("c", RouteCache.TEMPLATE_TOPIC)
@@ -38,5 +38,6 @@ final class SendFields {
                 .field("j", 0)
                 .field("k", "false")
                 .field("n", encoded.partition().broker());
+        return encoded.routeSize() == 0 ? request : request.field(SendRequest.ROUTE_SIZE, encoded.routeSize());
     }
 }

@@ -14,16 +14,29 @@ import java.util.Optional;
  * @param flag RocketMQ's application-defined flag
  * @param sysFlag bits of {@link io.ternmq.protocol.message.SysFlag}
  * @param bornMs the creation time in epoch milliseconds
+ * @param routeSize see {@link io.ternmq.engine.OutgoingMessage#routeSize}
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record WireMessage(
-        Partition partition, String id, byte[] properties, byte[] body, int flag, int sysFlag, long bornMs) {
+        Partition partition,
+        String id,
+        byte[] properties,
+        byte[] body,
+        int flag,
+        int sysFlag,
+        long bornMs,
+        int routeSize) {
 
     /** The size of a batch entry without its properties and body. */
     static final int BATCHED_FIXED_BYTES = 5 * Integer.BYTES + Short.BYTES;
 
     /** The memory that a pending send holds besides its properties and body. */
     private static final int HELD_FIXED_BYTES = 256;
+
+    public WireMessage(
+            Partition partition, String id, byte[] properties, byte[] body, int flag, int sysFlag, long bornMs) {
+        this(partition, id, properties, body, flag, sysFlag, bornMs, 0);
+    }
 
     int heldBytes() {
         return HELD_FIXED_BYTES + bytes();
@@ -51,10 +64,10 @@ public record WireMessage(
     }
 
     WireMessage bornAt(long epochMs) {
-        return new WireMessage(partition, id, properties, body, flag, sysFlag, epochMs);
+        return new WireMessage(partition, id, properties, body, flag, sysFlag, epochMs, routeSize);
     }
 
     WireMessage withSysFlag(int bits) {
-        return new WireMessage(partition, id, properties, body, flag, sysFlag | bits, bornMs);
+        return new WireMessage(partition, id, properties, body, flag, sysFlag | bits, bornMs, routeSize);
     }
 }

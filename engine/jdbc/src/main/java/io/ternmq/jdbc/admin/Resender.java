@@ -87,7 +87,7 @@ final class Resender {
                                 open, mark, RESOLVED_GROUP, dead.range().id(), dead.offset())
                         || !resend.skipsMarked();
                 if (sends) {
-                    context.parts().waiting().join(open, part, copy);
+                    context.parts().waiting().join(open, part, copy, 0);
                 }
                 return sends;
             });

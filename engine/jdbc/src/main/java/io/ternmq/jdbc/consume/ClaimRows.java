@@ -103,6 +103,18 @@ record ClaimRows(Dialect dialect) {
         return dialect.map(connection, select, row -> Map.entry(JdbcPartition.partition(row), reader.read(row)), group);
     }
 
+    /** Reads what a group has delivered and not acknowledged in a topic, by partition id. */
+    Map<Integer, UnackedText> unacked(Connection connection, int group, int topic) throws SQLException {
+        String select =
+                "SELECT c.part, c.done, c.open FROM $progress c JOIN tern_part p ON p.id = c.part WHERE c.grp = ? AND p.topic = ?";
+        return dialect.map(
+                connection,
+                select,
+                row -> Map.entry(row.getInt(1), UnackedText.read(row.getString(3), row.getLong(2))),
+                group,
+                topic);
+    }
+
     /** Forgets stored acknowledgements, which would otherwise apply to the replayed messages. */
     void clearLateAcks(Connection connection, int group, int part) throws SQLException {
         dialect.update(connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ?", group, part);

@@ -15,6 +15,7 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,6 +50,7 @@ final class GroupTopic {
     private final LaneRouter lanes;
     private final BaseLeases leases;
     private final MessageLookups lookups;
+    private final OrderChecks order;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private volatile Group group;
@@ -101,6 +103,7 @@ final class GroupTopic {
         this.lanes = new LaneRouter(this, context);
         this.leases = new BaseLeases(this, context);
         this.lookups = new MessageLookups(this, context);
+        this.order = new OrderChecks(this, context);
     }
 
     BaseLeases leases() {
@@ -190,6 +193,7 @@ final class GroupTopic {
         OwnedPartition partition = new OwnedPartition(this, context, cursor, part, history);
         synchronized (this) {
             owned.put(part.id(), partition);
+            order.onClaimed();
         }
         context.tail().add(partition);
         lanes.onChange(false);
@@ -421,17 +425,20 @@ final class GroupTopic {
         }
         long nowMs = context.time().nowMs();
         Duration invisible = receive.request().invisible();
-        List<OwnedPartition> order = new ArrayList<>(owned.values());
+        if (receive.ordered()) {
+            applyGate();
+        }
+        List<OwnedPartition> turns = new ArrayList<>(owned.values());
         if (receive.byPriority()) {
-            if (isStrict && order.stream().anyMatch(each -> each.isBehind(receive.number()) || each.isLoading(nowMs))) {
+            if (isStrict && turns.stream().anyMatch(each -> each.isBehind(receive.number()) || each.isLoading(nowMs))) {
                 return messages;
             }
-            order.sort(Comparator.comparingInt(each -> -each.part().partition().id()));
+            turns.sort(Comparator.comparingInt(each -> -each.part().partition().id()));
         } else {
-            Collections.rotate(order, -turn++);
+            Collections.rotate(turns, -turn++);
         }
-        for (int i = 0; i < order.size() && messages.size() < receive.request().countMax(); i++) {
-            OwnedPartition each = order.get(i);
+        for (int i = 0; i < turns.size() && messages.size() < receive.request().countMax(); i++) {
+            OwnedPartition each = turns.get(i);
             if (!each.isDelivering()) {
                 continue;
             }
@@ -479,6 +486,13 @@ final class GroupTopic {
         return messages;
     }
 
+    private void applyGate() {
+        OrderGate gate = order.gate();
+        owned.values()
+                .forEach(each ->
+                        each.cursor.setGate(gate, each.part().partition().id()));
+    }
+
     /**
      * Called when nothing can be delivered. Loads the due messages that are not in memory. Requests a checkpoint if a
      * partition may not deliver more without one. Schedules a wake-up for the next due message.
@@ -513,6 +527,9 @@ final class GroupTopic {
      */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
+        if (lanes.hasOpenLanes()) {
+            applyGate();
+        }
         for (OwnedPartition each : owned.values()) {
             PartitionCursor cursor = each.cursor;
             if (!each.isDelivering()) {

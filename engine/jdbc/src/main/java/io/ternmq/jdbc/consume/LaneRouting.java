@@ -66,7 +66,7 @@ final class LaneRouting {
                 removed.add(offer);
                 continue;
             }
-            boolean isFirstOfGroup = earlierGroups.add(each.orderingGroup) && !isEarlierUnknown;
+            boolean isFirstOfGroup = earlierGroups.add(each.orderingGroup) && !isEarlierUnknown && !cursor.isHeld(each);
             isEarlierUnknown |= each.orderingGroup == null;
             if (offer != null) {
                 follow(each, offer);

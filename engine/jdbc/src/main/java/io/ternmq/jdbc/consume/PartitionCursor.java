@@ -2,6 +2,8 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.protocol.partition.OrderGate;
+import io.ternmq.protocol.partition.Unfinished;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -72,6 +74,8 @@ final class PartitionCursor {
 
     private boolean needsRouting;
     private boolean mayHoldUnfiltered;
+    private OrderGate gate = OrderGate.OPEN;
+    private int number;
 
     record PendingCheckpoint(PartitionCursor cursor, ClaimCheckpoint checkpoint, long next) {}
 
@@ -138,6 +142,17 @@ final class PartitionCursor {
 
     long epoch() {
         return epoch;
+    }
+
+    /** @param newNumber the partition's number in its topic */
+    void setGate(OrderGate newGate, int newNumber) {
+        gate = newGate;
+        number = newNumber;
+    }
+
+    /** Returns whether an ordered consumer must wait for the earlier messages of this one's key in other partitions. */
+    boolean isHeld(UnackedMessage message) {
+        return !gate.isOpen() && gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup));
     }
 
     /** Returns the next offset to prefetch, or -1 if enough is buffered. */
@@ -289,16 +304,16 @@ final class PartitionCursor {
             if (deliveries.size() == countMax || keys.isComplete() || each.orderingGroup == null) {
                 return deliveries;
             }
-            if (keys.offer(each, isFree(each, nowMs))) {
+            if (keys.offer(each, isFree(each, nowMs) && !isHeld(each))) {
                 deliveries.add(deliver(each, nowMs, invisibleMs));
             }
         }
-        while (deliveries.size() < countMax && !keys.isComplete() && canAdvance()) {
+        while (deliveries.size() < countMax && !keys.isComplete() && canAdvance() && next < gate.limit(number)) {
             UnackedMessage fresh = advance(wanted);
             if (fresh == null) {
                 continue;
             }
-            if (keys.offer(fresh, isFree(fresh, nowMs))) {
+            if (keys.offer(fresh, isFree(fresh, nowMs) && !isHeld(fresh))) {
                 deliveries.add(deliver(fresh, nowMs, invisibleMs));
             } else {
                 dueMs = 0;

@@ -39,7 +39,7 @@ public final class PropertiesJson {
      * Parses leniently, because any SQL client may have written the row. Scalar values that are not strings are read
      * as text. Nested objects and arrays are skipped.
      */
-    static Map<String, String> read(String text) {
+    public static Map<String, String> read(String text) {
         Map<String, String> properties = new LinkedHashMap<>();
         if (text.equals(NONE)) {
             return properties;

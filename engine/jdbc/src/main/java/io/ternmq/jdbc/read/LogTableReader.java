@@ -6,6 +6,7 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.topic.FenceRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
 import java.sql.Connection;
@@ -16,11 +17,13 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads log tables. Immutable; runs on the thread that holds the connection. */
+/** Reads log tables. Thread-safe; runs on the thread that holds the connection. */
 public final class LogTableReader {
 
     /** A body larger than this is read with a separate query, so that a result set with many messages stays small. */
@@ -29,9 +32,20 @@ public final class LogTableReader {
     private static final long BODIES_BYTES_MAX = 4 << 20;
 
     private final Dialect dialect;
+    private final AtomicLong fenceStamp = new AtomicLong();
+    private final AtomicInteger fenceChanges = new AtomicInteger();
 
     public LogTableReader(Dialect dialect) {
         this.dialect = dialect;
+    }
+
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    /** Returns a counter that changes before this reader returns the first message behind a new fence of any topic. */
+    public int fenceChanges() {
+        return fenceChanges.get();
     }
 
     /**
@@ -50,9 +64,9 @@ public final class LogTableReader {
      *     from the result
      */
     FetchResult fetch(Connection connection, List<FetchRange> ranges, long bytesMax) throws SQLException {
-        StringBuilder text = new StringBuilder(
-                "SELECT -1 AS want, max(number) AS pos, NULL AS id, 0 AS sent_at, 0 AS stored_at, NULL AS props, 0 AS size,"
-                        + " NULL AS body FROM tern_logs");
+        StringBuilder text =
+                new StringBuilder("SELECT -1 AS want, max(number) AS pos, NULL AS id, " + FenceRows.stamp(dialect)
+                        + " AS sent_at, 0 AS stored_at, NULL AS props, 0 AS size," + " NULL AS body FROM tern_logs");
         List<Object> values = new ArrayList<>();
         List<List<Found>> found = new ArrayList<>();
         for (FetchRange range : ranges) {
@@ -83,6 +97,10 @@ public final class LogTableReader {
         for (Found row : dialect.query(connection, text.toString(), Found::of, values.toArray())) {
             if (row.range() < 0) {
                 log = row.pos();
+                if (fenceStamp.get() != row.sentMs()) {
+                    fenceChanges.incrementAndGet();
+                    fenceStamp.set(row.sentMs());
+                }
             } else if (row.range() >= ranges.size()) {
                 unconfirmed.clear(row.range() - ranges.size());
             } else {
@@ -213,10 +231,7 @@ public final class LogTableReader {
     }
 
     public OffsetRange range(Connection connection, JdbcPartition part) throws SQLException {
-        Span last = part.last();
-        String select = "SELECT coalesce(max(pos) + 1, ?) FROM " + last.table() + " WHERE part = ?";
-        long end = dialect.number(connection, select, last.begin(), part.id()).orElseThrow();
-        return new OffsetRange(part.begin(), end);
+        return new OffsetRange(part.begin(), part.end(connection, dialect));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.TernMQException;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.AppendPosition;
@@ -14,6 +15,7 @@ import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PartitionMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.TopicSize;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.SQLException;
@@ -68,7 +70,11 @@ public final class Appender {
 
     /** One caller's messages for one partition, stored atomically. */
     private record PendingSend(
-            Partition partition, List<NewMessage> messages, CompletableFuture<AppendPosition> placed) {}
+            Partition partition,
+            List<NewMessage> messages,
+            int routeSize,
+            @Nullable TopicSize size,
+            CompletableFuture<AppendPosition> placed) {}
 
     /**
      * @param session has a dedicated connection
@@ -95,7 +101,17 @@ public final class Appender {
 
     /** Appends one or more messages atomically. The future completes when they are stored. */
     public CompletableFuture<AppendPosition> append(Partition partition, List<NewMessage> messages) {
-        PendingSend send = new PendingSend(partition, messages, new CompletableFuture<>());
+        return append(partition, messages, 0);
+    }
+
+    /**
+     * Like {@link #append(Partition, List)}, for a partition that an ordering key may have chosen.
+     *
+     * @param routeSize see {@link io.ternmq.engine.OutgoingMessage#routeSize}
+     */
+    public CompletableFuture<AppendPosition> append(Partition partition, List<NewMessage> messages, int routeSize) {
+        var send = new PendingSend(
+                partition, messages, routeSize, topics.size(partition, routeSize), new CompletableFuture<>());
         return queue.add(send, messages, send.placed());
     }
 
@@ -125,8 +141,9 @@ public final class Appender {
 
     private @Nullable JdbcPartition partOf(PendingSend send) {
         try {
+            TopicSize unused = topics.size(send.partition(), send.routeSize());
             return topics.part(send.partition());
-        } catch (InvalidRequestException e) {
+        } catch (InvalidRequestException | StaleRouteException e) {
             send.placed().completeExceptionally(e);
             return null;
         }
@@ -142,13 +159,13 @@ public final class Appender {
 
     /**
      * @param resends how often the batch may be resent after a lost connection
-     * @return the sends whose partitions are not in this log table
+     * @return the sends that must be tried again with refreshed topics
      */
     private List<PendingSend> store(long number, List<PendingSend> batch, int resends) {
         List<PartitionMessage> rows = new ArrayList<>();
         for (PendingSend each : batch) {
             int part = topics.part(each.partition()).id();
-            each.messages().forEach(message -> rows.add(new PartitionMessage(part, message)));
+            each.messages().forEach(message -> rows.add(new PartitionMessage(part, message, null, each.size())));
         }
         for (int tries = 1; ; tries++) {
             try {

@@ -5,6 +5,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.send.SentRows.FirstSend;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
@@ -14,6 +15,7 @@ import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.sql.SqlTransaction;
+import io.ternmq.jdbc.sql.TopicSize;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -55,6 +57,7 @@ public final class DeduplicatedSends {
             Partition partition,
             List<NewMessage> messages,
             List<SentId> ids,
+            int routeSize,
             CompletableFuture<List<FirstSend>> result) {}
 
     /** @param transacting runs short transactions, which lock no partition */
@@ -78,10 +81,10 @@ public final class DeduplicatedSends {
 
     /** Atomically appends the messages whose ids are new. Duplicates get the receipt of their original send. */
     public CompletableFuture<List<SendReceipt>> append(
-            JdbcTopic topic, Partition partition, List<NewMessage> messages, List<String> messageIds) {
+            JdbcTopic topic, Partition partition, List<NewMessage> messages, List<String> messageIds, int routeSize) {
         List<SentId> ids =
                 messages.stream().map(each -> topic.sentId(each.id())).toList();
-        Append send = new Append(partition, messages, ids, new CompletableFuture<>());
+        Append send = new Append(partition, messages, ids, routeSize, new CompletableFuture<>());
         return appends.add(send, messages, send.result())
                 .thenApply(firsts -> IntStream.range(0, firsts.size())
                         .mapToObj(i -> firsts.get(i).receipt(topic.name(), messageIds.get(i)))
@@ -136,11 +139,18 @@ public final class DeduplicatedSends {
         Map<Integer, Partition> partitions = new HashMap<>();
         for (Append each : batch) {
             JdbcPartition part = topics.part(each.partition());
+            TopicSize size;
+            try {
+                size = topics.size(each.partition(), each.routeSize());
+            } catch (StaleRouteException e) {
+                each.result().completeExceptionally(e);
+                continue;
+            }
             for (int i = 0; i < each.ids().size() && part.log() == log; i++) {
                 SentId id = each.ids().get(i);
                 if (!known.containsKey(id)) {
                     fresh.putIfAbsent(
-                            id, new PartitionMessage(part.id(), each.messages().get(i), id));
+                            id, new PartitionMessage(part.id(), each.messages().get(i), id, size));
                     partitions.put(part.id(), each.partition());
                 }
             }

@@ -7,13 +7,15 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.sql.TopicSize;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -156,7 +158,16 @@ public final class OutboxRelay {
         }
     }
 
-    private record Due(DueMessage message, long dueMs, long log) {}
+    /** @param isMisrouted whether its topic's partition count has changed since its ordering key chose the partition */
+    private record Due(DueMessage message, long dueMs, long log, boolean isMisrouted) {
+
+        static Due read(ResultSet row) throws SQLException {
+            int partitions = row.getInt(7);
+            TopicSize size = partitions == 0 ? null : new TopicSize(row.getInt(6), partitions);
+            var message = new DueMessage(row.getLong(1), row.getInt(2), size);
+            return new Due(message, row.getLong(3), row.getLong(4), size != null && -row.getInt(5) != partitions);
+        }
+    }
 
     /** Returns the due time of the next known message, or {@link Long#MAX_VALUE} if there is none. */
     private long move(Connection connection) throws SQLException {
@@ -169,6 +180,9 @@ public final class OutboxRelay {
         }
         while (true) {
             long nowMs = clock.nowMs();
+            if (reroute(connection, page)) {
+                return nowMs + RETRY_MS;
+            }
             Map<Long, List<Due>> byLog = new TreeMap<>();
             long soonestMs = Long.MAX_VALUE;
             for (Due each : page) {
@@ -198,6 +212,24 @@ public final class OutboxRelay {
         }
     }
 
+    /** Returns whether any message of the page was in the wrong partition, so that the page is outdated. */
+    private boolean reroute(Connection connection, List<Due> page) throws SQLException {
+        List<TopicSize> changed = page.stream()
+                .filter(Due::isMisrouted)
+                .map(due -> Objects.requireNonNull(due.message().size()))
+                .distinct()
+                .toList();
+        for (TopicSize size : changed) {
+            new WaitingRoutes(dialect)
+                    .reroute(
+                            connection,
+                            size.topic(),
+                            page.get(0).dueMs(),
+                            page.get(page.size() - 1).dueMs());
+        }
+        return !changed.isEmpty();
+    }
+
     /**
      * Returns the number of messages moved to the log. Returns -1 if they could not be moved now; they must then be
      * retried before any message that is due later.
@@ -224,11 +256,12 @@ public final class OutboxRelay {
 
     /** Reads the next page in the order of (due, seq), after the given position. */
     private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
-        String select = "SELECT w.seq, w.part, w.due, p.log FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
+        String select = "SELECT w.seq, w.part, w.due, p.log, w.asked, p.topic,"
+                + " CASE WHEN w.asked < 0 THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END"
+                + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
                 + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX;
-        Statements.RowReader<Due> due =
-                row -> new Due(new DueMessage(row.getLong(1), row.getInt(2)), row.getLong(3), row.getLong(4));
-        return dialect.query(connection, select, due, fromMs, clock.nowMs() + pauseMax.toMillis(), fromMs, afterSeq);
+        return dialect.query(
+                connection, select, Due::read, fromMs, clock.nowMs() + pauseMax.toMillis(), fromMs, afterSeq);
     }
 }

@@ -145,12 +145,22 @@ public final class WaitingMessages {
      * Stores a message within the caller's transaction, on the caller's thread.
      *
      * @param connection not in auto-commit mode
+     * @param routeSize if positive, {@link WaitingRoutes} follows a change of the topic's partition count
      */
-    public void join(Connection connection, int part, NewMessage message) {
+    public void join(Connection connection, int part, NewMessage message, int routeSize) {
         dialect.checkSize(List.of(message));
-        String insert = "INSERT INTO tern_waiting (part, due, id, sent_at, props, body) VALUES (?, $now, ?, ?, ?, ?)";
+        String insert =
+                "INSERT INTO tern_waiting (part, asked, due, id, sent_at, props, body) VALUES (?, ?, $now, ?, ?, ?, ?)";
         try {
-            dialect.update(connection, insert, part, message.id(), message.sentMs(), message.props(), message.body());
+            dialect.update(
+                    connection,
+                    insert,
+                    part,
+                    dialect.version() < 3 ? 0 : -routeSize,
+                    message.id(),
+                    message.sentMs(),
+                    message.props(),
+                    message.body());
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }

@@ -141,6 +141,12 @@ public interface Dialect extends Statements {
         return Optional.empty();
     }
 
+    /**
+     * Waits for the running writes that carry the topic's {@link TopicSize}. Later ones wait for the end of the
+     * connection's transaction, and then see its changes. Needs schema version 3.
+     */
+    void excludeOrderedWrites(Connection connection, int topic) throws SQLException;
+
     /** Switches all partitions that write to one log over to a new log. */
     void rollOver(Connection connection, long log, long nextLog) throws SQLException;
 

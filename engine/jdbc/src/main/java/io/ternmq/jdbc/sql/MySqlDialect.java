@@ -128,6 +128,20 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
         return rows.isEmpty() ? Optional.empty() : Optional.of(Set.copyOf(rows));
     }
 
+    /**
+     * A write checks its {@link TopicSize} in the arguments of a procedure, whose {@code START TRANSACTION} releases the
+     * check's lock. The pause lets a procedure that has just passed the check reach its partitions.
+     */
+    @Override
+    public void excludeOrderedWrites(Connection connection, int topic) throws SQLException {
+        number(connection, "SELECT partitions FROM tern_topic WHERE id = ? FOR UPDATE", topic);
+        number(connection, "SELECT SLEEP(0.2)");
+        String select = "SELECT id FROM tern_part WHERE topic = ? ORDER BY id";
+        for (int part : query(connection, select, row -> row.getInt(1), topic)) {
+            number(connection, "SELECT id FROM tern_part WHERE id = ? FOR UPDATE", part);
+        }
+    }
+
     @Override
     public void rollOver(Connection connection, long log, long nextLog) throws SQLException {
         // MySQL evaluates assignments left to right, so their order matters.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 
 /**
  * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
@@ -104,7 +105,11 @@ final class MySqlProcedures extends MySqlDialect {
         }
         String procedure = messages.get(0).sent() == null ? "append" : "append_unique";
         Object[] arguments = {log, partitions.argument(), json.append(']').toString(), data.toByteArray()};
-        return query(connection, call(procedure, log), partitions::positions, arguments)
+        return query(
+                        connection,
+                        call(procedure, log, TopicSize.distinct(messages, PartitionMessage::size)),
+                        partitions::positions,
+                        arguments)
                 .get(0);
     }
 
@@ -116,11 +121,22 @@ final class MySqlProcedures extends MySqlDialect {
             partitions.add(json, each.part()).append(',').append(each.seq()).append(']');
         }
         Object[] arguments = {log, partitions.argument(), json.append(']').toString(), CLOCK_SLACK_MS};
-        return query(connection, call("move", log), row -> row.getInt(1), arguments)
+        return query(
+                        connection,
+                        call("move", log, TopicSize.distinct(messages, DueMessage::size)),
+                        row -> row.getInt(1),
+                        arguments)
                 .get(0);
     }
 
-    private static String call(String procedure, long log) {
-        return "CALL tern_" + procedure + '_' + log % LOG_TABLES + "(?, ?, ?, ?)";
+    /** If a size is outdated, the procedure gets a log number that no partition has. */
+    private static String call(String procedure, long log, List<TopicSize> sizes) {
+        String number = sizes.isEmpty()
+                ? "?"
+                : sizes.stream()
+                        .map(size -> "(SELECT partitions FROM tern_topic WHERE id = " + size.topic()
+                                + " LOCK IN SHARE MODE) = " + size.partitions())
+                        .collect(Collectors.joining(" AND ", "IF(", ", ?, -1)"));
+        return "CALL tern_" + procedure + '_' + log % LOG_TABLES + '(' + number + ", ?, ?, ?)";
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The PostgreSQL dialect. Multi-statement operations are functions in the schema, so a failed statement leaves no
@@ -58,8 +59,11 @@ public final class PostgresDialect implements Dialect {
     public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
         List<NewMessage> rows = messages.stream().map(PartitionMessage::message).toList();
-        List<Object> arguments = new ArrayList<>(List.of(
-                log,
+        List<Object> arguments = new ArrayList<>();
+        String number =
+                logIfSizesHold(connection, log, messages, PartitionMessage::part, PartitionMessage::size, arguments);
+        int guards = arguments.size();
+        arguments.addAll(List.of(
                 array(connection, "int4", messages, Integer[]::new, PartitionMessage::part),
                 array(connection, "text", rows, String[]::new, NewMessage::id),
                 array(connection, "int8", rows, Long[]::new, NewMessage::sentMs),
@@ -75,7 +79,7 @@ public final class PostgresDialect implements Dialect {
             arguments.add(array(connection, "int8", ids, Long[]::new, SentId::windowMs));
         }
         String call = "SELECT in_part, first_pos, at_ms FROM tern_append_" + (isUnique ? "unique_" : "")
-                + log % LOG_TABLES + "(?" + ", ?".repeat(arguments.size() - 1) + ")";
+                + log % LOG_TABLES + "(" + number + ", ?".repeat(arguments.size() - guards) + ")";
         RowReader<Map.Entry<Integer, AppendPosition>> position =
                 row -> Map.entry(row.getInt(1), new AppendPosition(row.getLong(2), row.getLong(3)));
         return map(connection, call, position, arguments.toArray());
@@ -85,13 +89,54 @@ public final class PostgresDialect implements Dialect {
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
         // Message rows are locked only after the outbox relay's lock in tern_chore is held. So SKIP LOCKED skips only
         // rows that a transaction is cancelling.
-        String call = "SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
+        List<Object> arguments = new ArrayList<>();
+        String number = logIfSizesHold(connection, log, messages, DueMessage::part, DueMessage::size, arguments);
+        String call = "SELECT tern_move_" + log % LOG_TABLES + "(" + number + ", ARRAY(SELECT w.seq FROM tern_waiting w"
                 + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
                 + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c";
         Array seqs = array(connection, "int8", messages, Long[]::new, DueMessage::seq);
         List<Integer> ids = messages.stream().map(DueMessage::part).distinct().toList();
         Array parts = array(connection, "int4", ids, Integer[]::new, id -> id);
-        return number(connection, call, log, seqs, parts).orElse(-1L).intValue();
+        arguments.addAll(List.of(seqs, parts));
+        return number(connection, call, arguments.toArray()).orElse(-1L).intValue();
+    }
+
+    /**
+     * Returns an expression for the log's number, or for a number that no partition has if a {@link TopicSize} is
+     * outdated. It locks the partitions first, as the function would. Only a locking read then sees a change that was
+     * committed meanwhile.
+     *
+     * @param arguments receives the expression's
+     */
+    private static <T> String logIfSizesHold(
+            Connection connection,
+            long log,
+            List<T> messages,
+            Function<T, Integer> part,
+            Function<T, @Nullable TopicSize> size,
+            List<Object> arguments)
+            throws SQLException {
+        List<TopicSize> sizes = TopicSize.distinct(messages, size);
+        if (sizes.isEmpty()) {
+            arguments.add(log);
+            return "?";
+        }
+        arguments.addAll(List.of(
+                array(connection, "int4", messages.stream().map(part).distinct().toList(), Integer[]::new, id -> id),
+                array(connection, "int4", sizes, Integer[]::new, TopicSize::topic),
+                array(connection, "int4", sizes, Integer[]::new, TopicSize::partitions),
+                log));
+        return "CASE WHEN (SELECT count(*) FROM (SELECT 1 FROM tern_part WHERE id = ANY (?) ORDER BY id FOR UPDATE) p) < 0"
+                + " THEN -1 WHEN (SELECT bool_and(s.partitions = s.size) FROM (SELECT t.partitions, r.size"
+                + " FROM tern_topic t JOIN unnest(?, ?) r (id, size) ON r.id = t.id FOR SHARE OF t) s) THEN ? ELSE -1 END";
+    }
+
+    @Override
+    public void excludeOrderedWrites(Connection connection, int topic) throws SQLException {
+        // Twice: the first statement may wait for another change, and misses the partitions that it has added.
+        for (int i = 0; i < 2; i++) {
+            query(connection, "SELECT id FROM tern_part WHERE topic = ? ORDER BY id FOR UPDATE", row -> 0, topic);
+        }
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.Partition;
+import io.ternmq.jdbc.sql.Dialect;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -53,6 +55,12 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
     /** Returns the first retained offset. */
     public long begin() {
         return spans.get(0).begin();
+    }
+
+    /** Reads the offset that the next message will get. */
+    public long end(Connection connection, Dialect dialect) throws SQLException {
+        String select = "SELECT coalesce(max(pos) + 1, ?) FROM " + last().table() + " WHERE part = ?";
+        return dialect.number(connection, select, last().begin(), id).orElseThrow();
     }
 
     public Span last() {

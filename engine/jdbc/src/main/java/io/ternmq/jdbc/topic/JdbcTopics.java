@@ -2,8 +2,10 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.TopicSize;
 import io.ternmq.protocol.message.PropertyNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,6 +43,7 @@ public final class JdbcTopics {
     private final int partitions;
     private final StoredAttributes topicAttributes;
     private final StoredAttributes groupAttributes;
+    private final FenceRows fences;
     private final Map<String, JdbcTopic> known = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
     private final GroupCache groups = new GroupCache(2 * CatalogLimit.GROUPS.max());
@@ -52,6 +55,7 @@ public final class JdbcTopics {
         this.partitions = partitions;
         this.topicAttributes = new StoredAttributes(dialect, StoredAttributes.TOPICS);
         this.groupAttributes = new StoredAttributes(dialect, StoredAttributes.GROUPS);
+        this.fences = new FenceRows(dialect);
     }
 
     /** Returns a topic's writable partitions in order, creating the topic if needed. */
@@ -86,6 +90,24 @@ public final class JdbcTopics {
             throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
         }
         return topic;
+    }
+
+    /**
+     * Returns what the database has to confirm when it stores an ordered send; null for any other send.
+     *
+     * @param routeSize see {@link io.ternmq.engine.OutgoingMessage#routeSize}
+     * @throws StaleRouteException if the cached topic has another partition count
+     */
+    public @Nullable TopicSize size(Partition partition, int routeSize) {
+        if (routeSize == 0 || dialect.version() < 3) {
+            return null;
+        }
+        JdbcTopic topic = topicOf(partition);
+        if (routeSize != Math.min(topic.writable(), topic.parts().size())) {
+            throw new StaleRouteException("the partition count of the topic '" + topic.name() + "' has changed from "
+                    + routeSize + " to " + topic.writable());
+        }
+        return new TopicSize(topic.id(), topic.writable());
     }
 
     public CompletableFuture<JdbcTopic> getOrCreate(String name) {
@@ -204,9 +226,10 @@ public final class JdbcTopics {
             boolean unused = insertTopic(connection, name, count);
             insertPartitions(connection, name, count);
         }
-        dialect.update(connection, "UPDATE tern_topic SET partitions = ? WHERE name = ?", count, name);
         JdbcTopic topic = loadCreated(connection, name);
-        if (changes.isEmpty()) {
+        if (topic.writable() != count) {
+            fences.resize(connection, topic.id(), count);
+        } else if (changes.isEmpty()) {
             return topic;
         }
         topicAttributes.change(connection, topic.id(), changes);
@@ -272,6 +295,7 @@ public final class JdbcTopics {
                 deleteProgress(connection, "part", part.id());
             }
             topicAttributes.delete(connection, topic.id());
+            fences.delete(connection, topic.id());
             evict(name);
             return deleted;
         });

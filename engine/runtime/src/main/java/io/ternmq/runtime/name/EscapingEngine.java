@@ -104,7 +104,8 @@ public final class EscapingEngine implements Engine {
     private static OutgoingMessage addressed(Partition stored, OutgoingMessage out) {
         return out.message().topic().equals(stored.topic())
                 ? out
-                : new OutgoingMessage(out.id(), out.message().toTopic(stored.topic()), out.body(), out.reserved());
+                : new OutgoingMessage(
+                        out.id(), out.message().toTopic(stored.topic()), out.body(), out.reserved(), out.routeSize());
     }
 
     @Override

@@ -10,8 +10,12 @@ public interface Dispatch<T> {
 
     CompletableFuture<T> to(Partition partition);
 
-    /** Runs the operation, and either throws or notifies the listener. */
-    default void to(Partition partition, SendListener<T> listener) {
+    /**
+     * Runs the operation, and either throws or notifies the listener.
+     *
+     * @param routeSize see {@link io.ternmq.engine.OutgoingMessage#routeSize}; an operation may ignore it
+     */
+    default void to(Partition partition, int routeSize, SendListener<T> listener) {
         var unused = to(partition).whenComplete(listener::onComplete);
     }
 }

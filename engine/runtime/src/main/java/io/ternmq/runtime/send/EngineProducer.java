@@ -88,10 +88,15 @@ public final class EngineProducer implements Producer {
         List<SendReceipt> receipts = new ArrayList<>(batch.size());
         try {
             Message first = batch.get(0).message();
-            Partition partition =
-                    plan.selector().select(first, Awaiting.get(engine.writable(first.topic()), plan.timeout()));
+            List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
+            Partition partition = plan.selector().select(first, partitions);
+            // The engine may have to choose the partition again after the commit, and knows only the default choice.
+            boolean isByOwnKey = plan.hasDefaultSelector()
+                    && batch.stream()
+                            .allMatch(out -> out.message().orderingGroup().equals(first.orderingGroup()));
             for (OutgoingMessage out : batch) {
-                receipts.add(Awaiting.get(engine.send(partition, out, joined)));
+                receipts.add(Awaiting.get(
+                        engine.send(partition, out.routedAmong(isByOwnKey ? partitions.size() : 0), joined)));
             }
         } catch (RuntimeException e) { // the application's selector may throw too
             interceptors.afterSend(batch, e);
@@ -134,8 +139,21 @@ public final class EngineProducer implements Producer {
         }
 
         @Override
-        public void to(Partition partition, SendListener<SendReceipt> listener) {
-            engine.submit(partition, out, listener);
+        public void to(Partition partition, int routeSize, SendListener<SendReceipt> listener) {
+            engine.submit(partition, out.routedAmong(routeSize), listener);
+        }
+    }
+
+    private record BatchDispatch(Engine engine, List<OutgoingMessage> out) implements Dispatch<List<SendReceipt>> {
+        @Override
+        public CompletableFuture<List<SendReceipt>> to(Partition partition) {
+            return engine.send(partition, out);
+        }
+
+        @Override
+        public void to(Partition partition, int routeSize, SendListener<List<SendReceipt>> listener) {
+            var unused = engine.send(partition, OutgoingMessage.routedAmong(out, routeSize))
+                    .whenComplete(listener::onComplete);
         }
     }
 
@@ -197,7 +215,7 @@ public final class EngineProducer implements Producer {
     }
 
     private SendAttempts<List<SendReceipt>> attempts(List<OutgoingMessage> out) {
-        return new SendAttempts<>(sendGate, plan, out.get(0).message(), partition -> engine.send(partition, out));
+        return new SendAttempts<>(sendGate, plan, out.get(0).message(), new BatchDispatch(engine, out));
     }
 
     /** Sends a half message, which must not be delayed, and returns its open transaction. */

@@ -1,6 +1,7 @@
 package io.ternmq.runtime.send;
 
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -41,7 +42,20 @@ final class KeySequence implements SendGate.PendingRetry {
         }
 
         void retryAfter(Duration backOff) {
-            sequence.onFailed(backOff);
+            sequence.onFailed(backOff, false);
+        }
+
+        /** Like {@link #retryAfter}, for a send that was rejected because the topic's partition count has changed. */
+        void redirectAfter(Duration backOff) {
+            sequence.onFailed(backOff, true);
+        }
+
+        /**
+         * Returns the partitions to choose among. The sends in flight share them, because a send with a newer route
+         * would overtake an earlier one that is rejected for its route.
+         */
+        List<Partition> route(List<Partition> writable) {
+            return sequence.route(writable);
         }
 
         void leave(boolean mayBeStored) {
@@ -64,6 +78,14 @@ final class KeySequence implements SendGate.PendingRetry {
     private boolean isRetryScheduled;
     private boolean isResending;
     private boolean isRetired;
+    private @Nullable List<Partition> route;
+    /**
+     * Whether the next resend starts with a single send. While a partition count changes, the server rejects sends until
+     * some moment, and would store a pipelined send that follows a rejected one.
+     */
+    private boolean needsProbe;
+
+    private boolean isProbing;
 
     KeySequence(SendGate gate, Key key) {
         this.gate = gate;
@@ -82,7 +104,7 @@ final class KeySequence implements SendGate.PendingRetry {
             if (isRetired) {
                 return false;
             }
-            if (backOff != null || isResending) {
+            if (backOff != null || isResending || isProbing) {
                 gate.requireRoomToHold();
                 gate.countHeld(1);
                 send.placeAt(place);
@@ -103,8 +125,16 @@ final class KeySequence implements SendGate.PendingRetry {
         held.forEach(place -> place.isOvertaken = true);
     }
 
-    private void onFailed(Duration delay) {
+    private synchronized List<Partition> route(List<Partition> writable) {
+        if (route == null || inFlightCount == 1) {
+            route = writable;
+        }
+        return route;
+    }
+
+    private void onFailed(Duration delay, boolean isRedirect) {
         synchronized (this) {
+            needsProbe |= isRedirect || isProbing;
             inFlightCount--;
             backOff = backOff == null ? delay : backOff;
         }
@@ -114,6 +144,11 @@ final class KeySequence implements SendGate.PendingRetry {
     private void onFinished(Place finished, boolean mayBeStored) {
         synchronized (this) {
             inFlightCount--;
+            if (isProbing) { // the held sends follow; after a probe that gave up, the first of them is the next probe
+                isProbing = false;
+                needsProbe = !mayBeStored;
+                backOff = held.isEmpty() ? null : Duration.ZERO;
+            }
             for (Iterator<Place> places = sent.iterator(); places.hasNext(); ) {
                 Place place = places.next();
                 if (place == finished) {
@@ -140,7 +175,9 @@ final class KeySequence implements SendGate.PendingRetry {
             }
             isRetryScheduled = true;
         }
-        if (!gate.scheduleRetry(this, delay)) {
+        if (delay.isZero()) {
+            retry();
+        } else if (!gate.scheduleRetry(this, delay)) {
             fail(new UnavailableException("the send cannot be retried: the queue is closed, or too many sends wait"));
         }
     }
@@ -164,6 +201,9 @@ final class KeySequence implements SendGate.PendingRetry {
             backOff = null;
             isRetryScheduled = false;
             isResending = true;
+            isProbing = needsProbe;
+            needsProbe = false;
+            route = null;
         }
         for (Place place = next(); place != null; place = next()) {
             place.send.resume(isOvertaken(place));
@@ -176,7 +216,7 @@ final class KeySequence implements SendGate.PendingRetry {
     }
 
     private synchronized @Nullable Place next() {
-        Place place = backOff == null ? held.poll() : null;
+        Place place = backOff == null && !(isProbing && inFlightCount > 0) ? held.poll() : null;
         if (place == null) {
             isResending = false;
         } else {

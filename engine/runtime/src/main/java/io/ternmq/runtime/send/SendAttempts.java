@@ -7,6 +7,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Outcomes;
 import io.ternmq.engine.SendListener;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
 
     private Executor steps;
     private @Nullable List<Partition> failed;
+    private int routeSize;
     private @Nullable Partition chosen;
     private @Nullable T outcome;
     private @Nullable Throwable failure;
@@ -57,6 +59,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
 
     private long attemptNanos;
     private int attempt;
+    private boolean isRedirected;
 
     private boolean usesCallbacks = true;
     private boolean blocksClose = true;
@@ -84,7 +87,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         try {
             if (!plan.selector().isBound(message)) {
                 enter();
-            } else if (usesCallbacks && plan.attempts() > 1) {
+            } else if (usesCallbacks
+                    && (plan.attempts() > 1 || message.orderingGroup().isPresent())) {
                 sendGate.startInOrder(message, this);
             } else {
                 sendGate.overtake(message);
@@ -205,20 +209,26 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         }
     }
 
-    private void sendToOneOf(List<Partition> partitions) {
+    private void sendToOneOf(List<Partition> writable) {
         try {
+            List<Partition> partitions =
+                    place == null || message.orderingGroup().isEmpty() ? writable : place.route(writable);
             Partition partition = selected(partitions);
             chosen = partition;
             attempt++;
             attemptNanos = plan.observesAttempts() ? engine.nanoTime() : 0;
-            dispatch.to(partition, this);
+            dispatch.to(partition, plan.selector().isBound(message) ? partitions.size() : 0, this);
         } catch (RuntimeException | Error e) { // a selector that throws must not block the sends queued behind this one
             onComplete(null, e);
         }
     }
 
     private Partition selected(List<Partition> partitions) {
-        List<Partition> excluded = failed;
+        // The first attempt's partition is the key's only as long as the partition count stays.
+        List<Partition> excluded =
+                partitions.size() == routeSize || message.orderingGroup().isEmpty() ? failed : null;
+        routeSize = partitions.size();
+        failed = excluded;
         if (excluded == null) {
             return plan.selector().select(message, partitions);
         }
@@ -276,6 +286,10 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         if (cause instanceof OutcomeUnknownException unanswered) {
             unknown = unanswered;
         }
+        if (cause instanceof StaleRouteException) {
+            redirect(cause);
+            return;
+        }
         Duration backOff = partition == null ? LOOKUP_BACK_OFF : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff)) {
             exclude(partition);
@@ -289,6 +303,25 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         }
         leaveSequence(mayBeStored());
         giveUp(cause);
+    }
+
+    /** Chooses the partition again, because the topic's partition count has changed. That counts as no attempt. */
+    private void redirect(Throwable cause) {
+        Duration backOff = isRedirected ? BACK_OFF : Duration.ZERO;
+        isRedirected = true;
+        attempt--;
+        chosen = null;
+        failed = null;
+        if (wouldTimeOut(backOff)) {
+            leaveSequence(mayBeStored());
+            giveUp(cause);
+        } else if (place != null) {
+            place.redirectAfter(backOff);
+        } else if (backOff.isZero()) {
+            retry();
+        } else if (!sendGate.scheduleRetry(this, backOff)) {
+            giveUp(cause);
+        }
     }
 
     private void giveUp(Throwable cause) {

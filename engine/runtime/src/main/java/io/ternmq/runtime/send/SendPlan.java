@@ -31,7 +31,11 @@ public record SendPlan(
 
     /** Returns whether the selector needs each attempt's outcome and duration. The default selector does not. */
     boolean observesAttempts() {
-        return selector.getClass() != DEFAULT_SELECTOR;
+        return !hasDefaultSelector();
+    }
+
+    boolean hasDefaultSelector() {
+        return selector.getClass() == DEFAULT_SELECTOR;
     }
 
     public static SendPlan of(List<SendInterceptor> interceptors) {

@@ -32,7 +32,7 @@ public final class Statuses {
             case WRONG_KIND -> Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE;
             case UNAUTHENTICATED -> Code.UNAUTHORIZED;
             case NOT_PERMITTED -> Code.FORBIDDEN;
-            case BUSY -> Code.TOO_MANY_REQUESTS;
+            case BUSY, STALE_ROUTE -> Code.TOO_MANY_REQUESTS;
             case DISK_FULL, READ_ONLY, OUTCOME_UNKNOWN, FAILED, STOPPED -> Code.INTERNAL_SERVER_ERROR;
         };
     }

@@ -106,7 +106,7 @@ public enum KafkaError {
             case NOT_PERMITTED, UNAUTHENTICATED -> TOPIC_AUTHORIZATION_FAILED;
             case DISK_FULL, READ_ONLY -> KAFKA_STORAGE_ERROR;
             case OUTCOME_UNKNOWN -> REQUEST_TIMED_OUT;
-            case BUSY, FAILED, STOPPED -> NOT_LEADER_OR_FOLLOWER;
+            case BUSY, STALE_ROUTE, FAILED, STOPPED -> NOT_LEADER_OR_FOLLOWER;
         };
     }
 }

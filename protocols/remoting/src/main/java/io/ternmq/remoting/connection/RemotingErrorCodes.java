@@ -20,6 +20,7 @@ public final class RemotingErrorCodes {
                 ResponseCode.MESSAGE_ILLEGAL;
             case NOT_PERMITTED, UNAUTHENTICATED -> ResponseCode.NO_PERMISSION;
             case BUSY -> ResponseCode.SYSTEM_BUSY;
+            case STALE_ROUTE -> ResponseCode.STALE_ROUTE;
             case DISK_FULL, READ_ONLY, STOPPED -> ResponseCode.SERVICE_NOT_AVAILABLE;
         };
     }

@@ -59,6 +59,11 @@ final class RemotingProduceRequest implements ProduceRequest {
     }
 
     @Override
+    public int routeSize() {
+        return send.routeSize();
+    }
+
+    @Override
     public int count() {
         if (count == UNCOUNTED) {
             batch.wrap(body, 0, body.capacity());

@@ -7,6 +7,7 @@ import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.PropertiesJson;
@@ -35,6 +36,9 @@ final class DatabaseSends {
     /** The maximum number of topics whose round-robin position is kept. */
     private static final int TURNS_MAX = 4_096;
 
+    /** How often a send chooses its partition again because the partition count has changed. */
+    private static final int REDIRECTS_MAX = 3;
+
     private final JdbcEngine engine;
     private final JdbcTopics catalog;
     private final MessageIds ids;
@@ -56,23 +60,34 @@ final class DatabaseSends {
             throw new RejectedException(
                     ErrorCode.ILLEGAL, "delay: in a batch (expected: one request for each delayed message)");
         }
+        return store(send, messages, REDIRECTS_MAX);
+    }
+
+    private CompletableFuture<Sent> store(Send send, List<OutgoingMessage> messages, int redirects) {
         return catalog.getOrCreateWithinLimit(send.topic())
                 .thenCompose(topic -> engine.writable(topic.name()))
-                .thenCompose(partitions -> {
-                    Partition partition = choose(send, messages.get(0).message(), partitions);
-                    CompletableFuture<List<SendReceipt>> stored = messages.size() == 1
-                            ? engine.send(partition, messages.get(0)).thenApply(List::of)
-                            : engine.send(partition, messages);
-                    return stored.thenApply(receipts -> new Sent(
-                            partition.broker(),
-                            receipts.stream()
-                                    .map(receipt -> new Sent.Receipt(
-                                            receipt.id(),
-                                            receipt.partition().id(),
-                                            receipt.offset(),
-                                            receipt.recallHandle().orElse(null)))
-                                    .toList()));
-                });
+                .thenCompose(partitions -> store(send, messages, partitions))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof StaleRouteException && redirects > 0
+                        ? store(send, messages, redirects - 1)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Sent> store(Send send, List<OutgoingMessage> messages, List<Partition> partitions) {
+        Partition partition = choose(send, messages.get(0).message(), partitions);
+        List<OutgoingMessage> routed =
+                OutgoingMessage.routedAmong(messages, send.partition() == Send.ANY_PARTITION ? partitions.size() : 0);
+        CompletableFuture<List<SendReceipt>> stored = routed.size() == 1
+                ? engine.send(partition, routed.get(0)).thenApply(List::of)
+                : engine.send(partition, routed);
+        return stored.thenApply(receipts -> new Sent(
+                partition.broker(),
+                receipts.stream()
+                        .map(receipt -> new Sent.Receipt(
+                                receipt.id(),
+                                receipt.partition().id(),
+                                receipt.offset(),
+                                receipt.recallHandle().orElse(null)))
+                        .toList()));
     }
 
     /** Chooses the partition as the Java API does, so that all clients map a key to the same partition. */

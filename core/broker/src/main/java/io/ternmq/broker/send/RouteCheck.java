@@ -1,0 +1,102 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.Fences;
+import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicFences;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects an ordered send whose partition was chosen among another number of partitions than the topic has. Together
+ * with the {@link Fences}, that puts all of a key's messages before a change into its old partition, and all later ones
+ * into its new partition. Thread-safe.
+ */
+final class RouteCheck {
+
+    private final Catalog catalog;
+    private final Supplier<List<PeerShard>> peers;
+
+    /** @param peers the other shards, sorted by number */
+    RouteCheck(Catalog catalog, Supplier<List<PeerShard>> peers) {
+        this.catalog = catalog;
+        this.peers = peers;
+    }
+
+    /** The state of a topic that a send was checked against. The shard's writer confirms that it is still current. */
+    record Checked(
+            Topic topic, SettingKey fencesKey, @Nullable String fences) {
+
+        boolean admits(Command command, Decision decision) {
+            Topic current = decision.state().topics().get(topic.name());
+            if (current != null
+                    && (current.config().writeQueues() != topic.config().writeQueues()
+                            || !Objects.equals(
+                                    fences, decision.state().settings().get(fencesKey)))) {
+                command.reject(ErrorCode.STALE_ROUTE, changing(topic));
+                return false;
+            }
+            return true;
+        }
+    }
+
+    /**
+     * Returns null if there is nothing to confirm.
+     *
+     * @param routeSize see {@link ProduceRequest#routeSize}
+     * @throws RejectedException if the sender must look up the route again
+     */
+    @Nullable
+    Checked check(Topic topic, int routeSize) {
+        if (routeSize == 0 || !Names.isShardedTopic(topic.name())) {
+            return null;
+        }
+        List<PeerShard> others = peers.get();
+        Catalog metadata = others.isEmpty() || others.get(0).number() != 0
+                ? catalog
+                : others.get(0).catalog();
+        Topic shared = metadata.topic(topic.name());
+        if (shared == null) {
+            return null;
+        }
+        SettingKey key = TopicFences.key(topic);
+        String fences = catalog.setting(key);
+        int epoch = Fences.epoch(fences);
+        PartitionMap map = metadata.partitionMap(topic.name(), others.size() + 1);
+        for (PeerShard peer : others) {
+            // Until a shard has its fence, it accepts messages that would be delivered before this one.
+            Topic copy = map.hasShard(peer.number()) ? peer.catalog().topic(topic.name()) : null;
+            if (copy != null && TopicFences.epoch(peer.catalog(), copy) < epoch) {
+                throw new RejectedException(
+                        ErrorCode.STALE_ROUTE, changing(topic) + ", and " + peer.brokerName() + " has not caught up");
+            }
+        }
+        int size = map.shardCount() * topic.config().writeQueues();
+        // The route of a topic that never changed is shorter if an operator has withdrawn a shard from it.
+        if (routeSize > size || (routeSize < size && epoch > 0)) {
+            throw new RejectedException(
+                    ErrorCode.STALE_ROUTE,
+                    "the sender's route of the topic '" + topic.name() + "' has " + routeSize
+                            + " partitions, but the topic has " + size + "; look up the route again");
+        }
+        if (TopicFences.epoch(metadata, shared) > epoch) {
+            throw new RejectedException(ErrorCode.STALE_ROUTE, changing(topic));
+        }
+        return new Checked(topic, key, fences);
+    }
+
+    private static String changing(Topic topic) {
+        return "the partition count of the topic '" + topic.name() + "' is changing";
+    }
+}

@@ -1,0 +1,123 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.partition.Fences;
+import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicFences;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link OrderBarrier} of each group that consumes a topic with {@link Fences} in order. A barrier outlives idle
+ * lease state, so that an occasional poll need not wait for the other shards again. Shard thread only.
+ */
+final class OrderBarriers {
+
+    private record Key(String group, String topic) {}
+
+    private final Leases leases;
+    private final QueueIndex queues;
+    private final PendingProgress progress;
+    private final Map<Key, OrderBarrier> barriers = new HashMap<>();
+    private volatile PeerProgress peers = PeerProgress.NONE;
+
+    OrderBarriers(Leases leases, QueueIndex queues, PendingProgress progress) {
+        this.leases = leases;
+        this.queues = queues;
+        this.progress = progress;
+    }
+
+    /** Thread-safe. */
+    void setPeers(PeerProgress newPeers) {
+        peers = newPeers;
+    }
+
+    /** Returns the barrier for an ordered request, up to date; null if no message has to wait. */
+    @Nullable
+    OrderBarrier closed(TopicLeases topicLeases, Decision decision) {
+        Topic topic = decision.state().topics().get(topicLeases.name());
+        String fences = topic == null ? null : decision.state().settings().get(TopicFences.key(topic));
+        if (topic == null || fences == null) {
+            return null;
+        }
+        String group = topicLeases.group();
+        OrderBarrier barrier = barriers.computeIfAbsent(
+                new Key(group, topic.name()), key -> new OrderBarrier(leases, key.group, key.topic));
+        barrier.refresh(fences, fence -> unfinished(group, topic, fence), peers, decision.nowMs());
+        topicLeases.setBarrier(barrier.isOpen() ? null : barrier);
+        return barrier.isOpen() ? null : barrier;
+    }
+
+    /** Responds to another shard's {@link PeerProgress}. */
+    List<Unfinished> report(String group, String topicName, List<Integer> epochs, ShardState state) {
+        Topic topic = state.topics().get(topicName);
+        if (topic == null) {
+            return Collections.nCopies(epochs.size(), Unfinished.NONE);
+        }
+        // The response follows this batch's commit. If a failover could lose an acknowledgement that it reports, that
+        // message would be redelivered after its successors.
+        progress.requestFlush();
+        Fences fences = Fences.parse(state.settings().get(TopicFences.key(topic)));
+        return epochs.stream()
+                .map(epoch -> {
+                    Fences.Fence fence = fences.since(epoch);
+                    return fence == null ? Unfinished.ANY_KEY : unfinished(group, topic, fence);
+                })
+                .toList();
+    }
+
+    private Unfinished unfinished(String group, Topic topic, Fences.Fence fence) {
+        TopicLeases leased = leases.topic(group, topic.name());
+        Set<Long> keys = new HashSet<>();
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long end = Math.min(fence.end(queueId), queues.maxOffset(queueNo));
+            QueueLeases queue = leased == null ? null : leased.queue(queueId);
+            long committed = queue == null ? progress.get(group, topic.name(), queueId) : queue.floorOffset();
+            if (Math.max(committed, queues.minOffset(queueNo)) >= end) {
+                continue;
+            }
+            KeyChains chains = queue == null || queue.nextOffset() < end ? null : queue.chains();
+            if (chains == null || keys.size() > Unfinished.KEYS_MAX) {
+                return Unfinished.ANY_KEY;
+            }
+            chains.addKeysBefore(end, keys);
+        }
+        return Unfinished.of(keys);
+    }
+
+    /** Called when a queue's lease state is created or dropped, which includes every offset reset. */
+    void onOffset(QueueLeases queue) {
+        OrderBarrier barrier = barriers.isEmpty()
+                ? null
+                : barriers.get(new Key(queue.topic().group(), queue.topic().name()));
+        if (barrier != null) {
+            barrier.onOffset(queue.queueId(), queue.floorOffset());
+        }
+    }
+
+    void applied(ControlRecord record) {
+        if (record instanceof TopicDeleted deleted) {
+            barriers.keySet().removeIf(key -> key.topic.equals(deleted.topic()));
+        } else if (record instanceof GroupDeleted deleted) {
+            barriers.keySet().removeIf(key -> key.group.equals(deleted.group()));
+        } else if (record instanceof OffsetsDeleted deleted) {
+            barriers.keySet()
+                    .removeIf(key -> key.group.equals(deleted.group())
+                            && (deleted.topic().isEmpty() || key.topic.equals(deleted.topic())));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.ternmq.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.TernMQ;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** One process changes a topic's partition count, and the others have not noticed yet. */
+class DatabaseRepartitionTest {
+
+    private static final int KEYS = 12;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
+
+    private static TernMQ open(DatabaseServer database) {
+        return TernMQ.at(database.url()).set("prefix", "repart_").open();
+    }
+
+    @ParameterizedTest
+    @EnumSource(DatabaseKind.class)
+    void staleProducersAndOpenTransactionsFollowTheirKeys(DatabaseKind kind) throws SQLException {
+        DatabaseServer database = DatabaseServer.shared(kind);
+        try (TernMQ operator = open(database);
+                TernMQ stale = open(database);
+                Connection connection = database.connect()) {
+            Producer fresh = operator.producer().timeout(PATIENCE).open();
+            Producer behind = stale.producer().timeout(PATIENCE).open();
+            operator.admin().putTopic("plain", 2);
+            operator.admin().putTopic("unique", 2, Map.of("deduplication.window", "1m"));
+            operator.admin().putTopic("outbox", 2);
+            List<String> topics = List.of("plain", "unique", "outbox");
+            topics.forEach(topic -> send(behind, topic, 0));
+            connection.setAutoCommit(false);
+            for (int key = 0; key < KEYS; key++) {
+                stale.joining(connection).send(message("outbox", key, 1));
+            }
+
+            for (String topic : topics) {
+                operator.admin().putTopic(topic, 5);
+            }
+            for (String topic : List.of("plain", "unique")) {
+                send(fresh, topic, 1);
+                send(behind, topic, 2);
+            }
+            connection.commit();
+            for (int key = 0; key < KEYS; key++) {
+                operator.joining(connection).send(message("outbox", key, 2));
+            }
+            connection.commit();
+
+            for (TernMQ member : List.of(operator, stale)) {
+                topics.forEach(topic -> consume(member, topic));
+            }
+            await().atMost(PATIENCE)
+                    .until(() -> handled.values().stream().mapToInt(List::size).sum() >= 3 * KEYS * topics.size());
+            assertThat(handled.values()).hasSize(KEYS * topics.size()).containsOnly(List.of(0, 1, 2));
+        }
+    }
+
+    private void consume(TernMQ mq, String topic) {
+        mq.consumer("g-" + topic)
+                .on(
+                        topic,
+                        message -> handled.computeIfAbsent(
+                                        topic + message.orderingGroup().orElseThrow(),
+                                        key -> new CopyOnWriteArrayList<>())
+                                .add(Integer.valueOf(message.text())))
+                .ordered()
+                .start();
+    }
+
+    private static void send(Producer producer, String topic, int number) {
+        for (int key = 0; key < KEYS; key++) {
+            producer.send(message(topic, key, number));
+        }
+    }
+
+    private static Message message(String topic, int key, int number) {
+        return Message.to(topic).orderingGroup("k" + key).body(Integer.toString(number));
+    }
+}
