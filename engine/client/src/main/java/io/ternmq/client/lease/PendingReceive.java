@@ -83,6 +83,9 @@ final class PendingReceive {
     }
 
     private void pollEach(List<String> brokers, int index) {
+        if (result.isDone()) {
+            return;
+        }
         if (index == brokers.size()) {
             waitForAny(brokers);
         } else {
@@ -125,7 +128,8 @@ final class PendingReceive {
             Polls.Poll poll = topic.polls()
                     .join(broker, () -> topic.receive(broker, request, Math.max(0, remainingMs())), this::buffer);
             CompletableFuture<?> unused = poll.hasMessages().whenComplete((some, failure) -> {
-                if (completed.get() || deliver()) {
+                // A caller cancels the receive by completing its result.
+                if (result.isDone() || deliver()) {
                     return;
                 }
                 boolean isForOthers = poll.isJoined() || (failure == null && some);

@@ -100,6 +100,20 @@ class PopClientTest {
     }
 
     @Test
+    void aCancelledReceiveDoesNotPollAgainAfterReleasingItsMessages() {
+        CompletableFuture<List<LeasedMessage>> cancelled = take(WAIT);
+        awaitPolls(1, 1);
+        cancelled.complete(List.of());
+        popClient.close();
+
+        a.answer(polls(a).get(0), message("one"));
+
+        await().until(() ->
+                !LocalBroker.asked(a, RequestCode.CHANGE_MESSAGE_INVISIBLETIME).isEmpty());
+        awaitPolls(1, 1);
+    }
+
+    @Test
     void aBrokerWhoseEarlierRequestEndsIsAskedToWaitAgain() {
         CompletableFuture<List<LeasedMessage>> first = take(WAIT);
         awaitPolls(1, 1);
