@@ -15,8 +15,8 @@ export const Clients = defineComponent(() => {
     card(null, null, ...table(t('Clients'), [
       { title: t('Group'), class: 'name', cell: (client) => (client.role === 'consumer' ? link(client.group, to(['groups', client.group])) : client.group) },
       { title: t('Role'), cell: (client) => tag(client.role === 'consumer' ? t('consumer') : t('producer')) },
-      { title: t('Address'), class: 'wrap', cell: (client) => mono(client.address) },
-      { title: t('Language'), class: 'keep', cell: clientName },
+      { title: t('Address'), class: 'address', cell: (client) => mono(client.address) },
+      { title: t('Client'), class: 'keep', cell: clientName },
       { title: t('Connected at'), class: 'keep', cell: (client) => clock(client.since) },
       { title: t('Client ID'), class: 'wrap', cell: (client) => mono(client.clientId) },
     ], list, {

@@ -40,14 +40,14 @@ export const Group = defineComponent(() => {
         data.deadLetters > 0 && link(t('{n} dead letter{n:s}', { n: data.deadLetters }), to(['dead-letters'], { group: name }), { class: 'button' }),
       ]),
       problemBox(group.problem, group.reload),
-      h('div', { class: 'split' }, [
+      h('div', { class: ['split', { stacked: topic?.partitions?.some(({ broker }) => broker) }] }, [
         h('div', [lagCard(data, topic, topics, history.data), settings(data)]),
         h('div', [
           topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: topic.partitions || [], onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [
-              { title: t('Address'), class: 'wrap', cell: (member) => mono(member.address) },
-              { title: t('Language'), class: 'keep', cell: (member) => clientName(member) },
+              { title: t('Address'), class: 'address', cell: (member) => mono(member.address) },
+              { title: t('Client'), class: 'keep', cell: (member) => clientName(member) },
               { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
               { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },
             ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
@@ -79,7 +79,7 @@ function holds(member, topics, given) {
   return t('{n} message{n:s}', { n: given.filter(({ holder }) => own.includes(member.language === 'HTTP' ? hostOf(holder) : holder)).length });
 }
 
-const LANGUAGES = { JAVA: 'Java', CPP: 'C++', DOTNET: '.NET', PYTHON: 'Python', GO: 'Go', RUST: 'Rust', NODE_JS: 'Node.js', PHP: 'PHP', HTTP: 'HTTP' };
+const LANGUAGES = { JAVA: 'Java', CPP: 'C++', DOTNET: '.NET', PYTHON: 'Python', GO: 'Go', RUST: 'Rust', NODE_JS: 'Node.js', PHP: 'PHP', HTTP: 'HTTP', KAFKA: 'Kafka' };
 export const clientName = (member) => LANGUAGES[member.language] || member.language;
 
 function lagCard(group, topic, topics, history) {

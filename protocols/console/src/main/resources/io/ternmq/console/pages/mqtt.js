@@ -67,7 +67,7 @@ function sessions(list, confirm) {
       { title: t('Client ID'), class: 'wrap', cell: (session) => mono(session.clientId) },
       { title: t('Status'), cell: status },
       { title: t('User'), class: 'name', cell: (session) => session.user },
-      { title: t('Address'), class: 'wrap', cell: (session) => session.address && mono(session.address) },
+      { title: t('Address'), class: 'address', cell: (session) => session.address && mono(session.address) },
       { title: t('Subscriptions'), num: true, cell: (session) => link(number(session.subscriptions), to(['mqtt'], { tab: 'subscriptions', client: session.clientId })) },
       { title: t('Queued'), num: true, cell: (session) => number(session.queuedMessages) },
       { title: t('Dropped'), num: true, cell: (session) => number(session.droppedMessages) },
@@ -115,7 +115,7 @@ function retained(list, confirm) {
       hasRole('operator') && button(t('Delete all matching'), () => remove(route.query.filter), { isDisabled: !route.query.filter }),
     ]),
     card(null, null, ...table(t('Retained messages'), [
-      { title: t('Topic'), class: 'wrap', cell: (message) => mono(message.topic) },
+      { title: t('Topic'), class: 'wrap given', cell: (message) => mono(message.topic) },
       { title: t('Body'), class: 'text', cell: (message) => mono(preview(message) ?? '–') },
       { title: t('Size'), num: true, cell: (message) => bytes(message.bodyBytes) },
       { title: 'QoS', num: true, cell: (message) => message.qos },

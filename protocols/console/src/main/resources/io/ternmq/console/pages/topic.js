@@ -12,7 +12,7 @@ import { ask, say } from '../parts/dialog.js';
 import { ofBrokers, pager, table } from '../parts/table.js';
 import { sendTo } from '../parts/send.js';
 import { Messages } from './messages.js';
-import { typeName, TYPES } from './topics.js';
+import { partitionsLabel, typeName, TYPES, useShardCount } from './topics.js';
 
 const TABS = { messages: phrase('Messages'), partitions: phrase('Partitions'), groups: phrase('Groups'), settings: phrase('Settings') };
 
@@ -22,6 +22,7 @@ function tabsOf(topic) {
 }
 
 export const Topic = defineComponent(() => {
+  useShardCount();
   const name = route.parts[1];
   const topic = useLoaded(() => 0, (signal) => get(path`topics/${name}`, {}, signal), { every: 5000 });
 
@@ -95,7 +96,7 @@ const Consumers = defineComponent({
 function settings(topic) {
   return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
     [t('Message type'), typeName(topic.type)],
-    [t('Partitions'), number(topic.partitions)],
+    [partitionsLabel(), number(topic.partitions)],
     [t('Size'), bytes(topic.bytes)],
     [t('Retention'), topic.compacted ? t('Latest message per key (compacted)') : retention(topic)],
     [t('Readable'), topic.readable ? t('yes') : t('no')],
@@ -158,7 +159,7 @@ function changeTopic(topic, reload) {
   ask({
     title: t('Edit {name}', { name: topic.name }),
     fields: [
-      { name: 'partitions', label: t('Partitions'), type: 'number', value: topic.partitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
+      { name: 'partitions', label: partitionsLabel(), type: 'number', value: topic.partitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
       { name: 'type', label: t('Message type'), type: 'select', value: topic.type, options: TYPES.map(([value, name]) => [value, t(name)]) },
       { name: 'compacted', needs: 'settings', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: topic.compacted, hint: t('Older messages with the same key are deleted.') },
       { name: 'readable', needs: 'settings', label: t('Readable'), type: 'checkbox', value: topic.readable },

@@ -55,6 +55,10 @@ class ConsoleTest {
     private static final String CUT_OFF_PIXELS =
             "((list) => list.scrollWidth - list.clientWidth)(document.querySelector('.list .scroll'))";
 
+    private static final String CUT_OFF_TABLES = """
+            [...document.querySelectorAll('.scroll')].filter((table) => table.scrollWidth > table.clientWidth + 1)
+              .map((table) => table.getAttribute('aria-label'))""";
+
     private static final String SIDE_BY_SIDE =
             "[...document.querySelectorAll('.split')].some((split) => getComputedStyle(split).gridTemplateColumns.includes(' '))";
 
@@ -101,7 +105,7 @@ class ConsoleTest {
     }
 
     @AfterEach
-    void nothingWasWrong() {
+    void theBrowserLoggedNoError() {
         assertThat(page.complaints()).isEmpty();
         page.close();
     }
@@ -404,6 +408,22 @@ class ConsoleTest {
     }
 
     @Test
+    void severalShardsAreLabelledAndFitIn1280Pixels(@TempDir Path other) throws Exception {
+        try (Console sharded = Console.start(Console.Setup.CLUSTER, other);
+                Shop own = new Shop(sharded)) {
+            own.stopBilling();
+            own.sell(40);
+            page.go(sharded.page("topics"));
+            page.sees("Partitions per shard");
+            page.go(sharded.page("groups/billing"));
+            page.sees("Skip one");
+            page.sees("shard-1");
+            assertThat(page.eval(CUT_OFF_TABLES)).isEmpty();
+            page.leave();
+        }
+    }
+
+    @Test
     void theFirstUserClosesTheServerAndSignsIn(@TempDir Path other) throws IOException {
         try (Console open = Console.start(setup(), other)) {
             page.go(open.page("users"));
@@ -579,7 +599,7 @@ class ConsoleTest {
     }
 
     @Test
-    void everyPageIsForEverybody() throws IOException {
+    void everyPageIsAccessibleAndFitsAPhone() throws IOException {
         String axe;
         try (InputStream in = Objects.requireNonNull(ConsoleTest.class.getResourceAsStream(AXE))) {
             axe = new String(in.readAllBytes(), StandardCharsets.UTF_8);
