@@ -47,24 +47,25 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
+        <!-- Unlike Ant's output, this plugin's is also printed with -q. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
         <executions>
           <execution>
             <id>list-skipped-tests</id>
             <phase>verify</phase>
             <goals>
-              <goal>run</goal>
+              <goal>java</goal>
             </goals>
             <configuration>
-              <target>
-                <java classname="io.ternmq.tests.summary.SkippedTests" classpathref="maven.compile.classpath"
-                      fork="true" failonerror="true" taskname="skipped">
-                  <arg file="${project.basedir}/../.."/>
-                  <arg value="${build.start}"/>
-                  <arg value="${spring-boot.tests}"/>
-                  <arg value="${quick}"/>
-                </java>
-              </target>
+              <mainClass>io.ternmq.tests.summary.SkippedTests</mainClass>
+              <arguments>
+                <argument>${project.basedir}/../..</argument>
+                <argument>${build.start}</argument>
+                <argument>${spring-boot.tests}</argument>
+                <argument>${quick}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

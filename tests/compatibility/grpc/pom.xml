@@ -13,9 +13,9 @@
   <description>Scenarios played with the official RocketMQ gRPC client, alone and beside the remoting client. Tests only.</description>
 
   <properties>
-    <!-- Every build runs the contract with the real clients of all protocols. -->
+    <!-- Every build runs a real client of each protocol: Kafka's by itself, the others in the contract. -->
     <maven.test.skip>false</maven.test.skip>
-    <tests.included>**/ProtocolContractTest.java</tests.included>
+    <tests.included>**/ProtocolContractTest.java,**/KafkaClientTest.java</tests.included>
   </properties>
 
   <dependencies>
@@ -58,7 +58,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the manual's example, which compresses nothing. -->
+      <!-- For KafkaClientTest and the manual's examples, which compress nothing. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>

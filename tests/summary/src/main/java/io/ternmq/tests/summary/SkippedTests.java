@@ -36,7 +36,11 @@ public final class SkippedTests {
         if (Boolean.parseBoolean(args[3])) {
             lines.add("All tests that are slow or need other programs: add -Pfull to run them");
         }
-        System.out.println(lines.isEmpty() ? "No test was skipped." : String.join("\n", lines));
+        if (lines.isEmpty()) {
+            lines.add("No test was skipped.");
+        }
+        System.out.println(); // a test library ends its output without a line break
+        lines.forEach(line -> System.out.println("[skipped] " + line));
     }
 
     /** @param since the start of this build; older reports are ignored */
