@@ -2,11 +2,12 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
+import io.ternmq.log.DataFormat;
 import io.ternmq.server.settings.Version;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "version", description = "Prints the version of this program and of the Java that runs it.")
+@Command(name = "version", description = "Prints the versions of this program, its Java and its data format.")
 final class VersionCommand extends LeafCommand {
 
     VersionCommand(CommandContext context) {
@@ -17,7 +18,7 @@ final class VersionCommand extends LeafCommand {
     public Integer call() {
         String version = Version.current();
         String java = Runtime.version().toString();
-        String text = "TernMQ " + version + " (Java " + java + ")";
-        return printResult(Map.of("version", version, "java", java), text);
+        String text = "TernMQ " + version + " (Java " + java + "), data format " + DataFormat.CURRENT;
+        return printResult(Map.of("version", version, "java", java, "dataFormat", DataFormat.CURRENT), text);
     }
 }
