@@ -58,11 +58,16 @@ class ManualProgramsTest {
         "README.md, A first program",
         "docs/concepts.md, Example",
         "docs/messages.md, Example",
+        "docs/lanes.md, Example",
+        "docs/schedules.md, Example",
         "docs/client.md, Example",
         "docs/command-line.md, Example",
+        "docs/backup.md, Example",
         "docs/rocketmq.md, Example",
         "docs/grpc.md, Example",
         "docs/kafka.md, Example",
+        "docs/kafka-groups.md, Example",
+        "docs/kafka-share-groups.md, Example",
         "docs/mqtt.md, Example",
         "docs/http.md, Example"
     })

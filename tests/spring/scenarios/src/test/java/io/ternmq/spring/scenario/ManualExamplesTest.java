@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compiles the manual's Java blocks. Those of the README and the recipes are part of the module {@code examples}, and
  * {@code ManualProgramsTest} runs the complete programs, which start with their imports.
- * {@code GroupExamplesTest} compiles those that need Kafka's client.
  */
 class ManualExamplesTest {
 
@@ -82,7 +81,6 @@ class ManualExamplesTest {
         List<String> members = new ArrayList<>();
         try (Stream<Path> files = Files.list(DOCS)) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.endsWith("recipes.md"))
-                    .filter(file -> !file.getFileName().toString().startsWith("kafka-"))
                     .toList()) {
                 Matcher block = JAVA.matcher(Files.readString(page));
                 while (block.find()) {
