@@ -43,7 +43,7 @@ class ClusterCatchUpTest {
         producer.setSendMsgTimeout(30_000);
         producer.start();
         send(1);
-        awaitReplicasCaughtUp();
+        awaitNobodyBehind();
         ServerProcess leader = leader();
         ServerProcess away =
                 nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -52,9 +52,9 @@ class ClusterCatchUpTest {
         leader.startAgain();
         send(MESSAGES);
         away.startAgain();
-        awaitReplicasCaughtUp();
+        awaitNobodyBehind();
         send(1);
-        awaitReplicasCaughtUp();
+        awaitNobodyBehind();
     }
 
     private void send(int count) {
@@ -66,7 +66,7 @@ class ClusterCatchUpTest {
         }
     }
 
-    private void awaitReplicasCaughtUp() {
+    private void awaitNobodyBehind() {
         Waiting.within(ClusterClients.LONGEST).ignoreExceptions().until(() -> {
             List<String> behind = BEHIND.matcher(status())
                     .results()

@@ -36,7 +36,7 @@ class ClusterLeadershipTest {
         Assumptions.assumeTrue(network.isPresent(), "needs root, ip and nft");
         nodes = ServerProcess.startCluster(NODES, network.get(), 0, SETTINGS);
         var clients = new ClusterClients(nodes, GrpcClients.REQUEST_TIMEOUT);
-        nodes.get(0).awaitReplicasCaughtUp(ClusterClients.LONGEST); // a node that started late is still joining
+        nodes.get(0).awaitNobodyBehind(ClusterClients.LONGEST); // a node that started late is still joining
         clients.makeTopic();
         int leader = clients.awaitLeader();
         String group = GrpcClients.unique("staying");

@@ -111,7 +111,7 @@ class ClusterMqttTest {
             each.stop();
             each.upgrade();
             each.startAgain();
-            each.awaitReplicasCaughtUp(LONGEST);
+            each.awaitNobodyBehind(LONGEST);
         }
 
         Path later = subscribe(node, "later", "-q", "1", "-t", share);
@@ -151,7 +151,7 @@ class ClusterMqttTest {
             int all = NAMES * count;
             Waiting.within(LONGEST).until(() -> Set.copyOf(lines(live)).size() == all);
             victim.startAgain();
-            victim.awaitReplicasCaughtUp(LONGEST);
+            victim.awaitNobodyBehind(LONGEST);
         }
 
         List<String> queued =

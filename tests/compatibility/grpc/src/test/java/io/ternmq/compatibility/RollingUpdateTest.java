@@ -38,7 +38,7 @@ class RollingUpdateTest {
         nodes = ServerProcess.startCluster(NODES, Map.of());
         var users = new ClusterClients(nodes, REQUEST_TIMEOUT);
         clients = Optional.of(users);
-        nodes.get(0).awaitReplicasCaughtUp(ClusterClients.LONGEST); // a node that started late is still joining
+        nodes.get(0).awaitNobodyBehind(ClusterClients.LONGEST); // a node that started late is still joining
         users.start();
         for (int round = 0; round < ROUNDS; round++) {
             for (ServerProcess node : nodes) {
@@ -47,7 +47,7 @@ class RollingUpdateTest {
                 node.stop();
                 node.upgrade();
                 node.startAgain();
-                node.awaitReplicasCaughtUp(ClusterClients.LONGEST);
+                node.awaitNobodyBehind(ClusterClients.LONGEST);
                 users.awaitMore();
                 System.out.println("Node restarted; longest time without an acknowledgement: " + users.report());
             }

@@ -68,7 +68,7 @@ class OrderedFailoverTest {
                         + " ms; longest time without an acknowledgement: "
                         + senders.stream().map(SteadySender::report).toList());
                 leader.startAgain();
-                leader.awaitReplicasCaughtUp(LONGEST);
+                leader.awaitNobodyBehind(LONGEST);
             }
             assertThat(queuesByKey)
                     .hasSameSizeAs(KEYS)

@@ -326,7 +326,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Waits until all nodes of its cluster answer and have nearly all batches, so that another one may fail. */
-    void awaitReplicasCaughtUp(Duration longest) {
+    void awaitNobodyBehind(Duration longest) {
         Waiting.within(longest)
                 .ignoreExceptions()
                 .until(() -> !BEHIND.matcher(cluster("status", "--json")).find());
