@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
@@ -283,6 +286,33 @@ class SeveralShardsTest {
         }
 
         assertOnePartitionForEachBody(topic, 4 * KEYS);
+    }
+
+    @Test
+    void aGrpcConsumerGetsEachKeyInOrderAfterPartitionsWereAdded() throws Exception {
+        String topic = topic(1, Map.of());
+        String group = clients.group("ordered", true, 16);
+        var producer = clients.producer(topic);
+        List<Integer> partitions = List.of(2, 5, 5);
+        for (int round = 0; round < partitions.size(); round++) {
+            for (int key = 0; key < KEYS; key++) {
+                producer.send(GrpcClients.message(topic, "" + round)
+                        .setMessageGroup("key-" + key)
+                        .build());
+            }
+            mq.admin().putTopic(topic, partitions.get(round));
+        }
+
+        Map<String, List<String>> handled = new ConcurrentHashMap<>();
+        var unused = clients.pushConsumer(group, topic, message -> {
+            handled.computeIfAbsent(message.getMessageGroup().orElseThrow(), key -> new CopyOnWriteArrayList<>())
+                    .add(UTF_8.decode(message.getBody()).toString());
+            return ConsumeResult.SUCCESS;
+        });
+
+        Waiting.within(Duration.ofMinutes(1))
+                .until(() -> handled.values().stream().mapToInt(List::size).sum() >= KEYS * partitions.size());
+        assertThat(handled.values()).hasSize(KEYS).containsOnly(List.of("0", "1", "2"));
     }
 
     private void assertOnePartitionForEachBody(String topic, int count) throws Exception {
