@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
@@ -87,6 +88,18 @@ final class MessagingFixture implements AutoCloseable {
         Messaging.register(leader);
         messaging = new Messaging(isRemote ? front : leader);
         for (int number = 0; number < shards; number++) {
+            int own = number;
+            brokers.get(number)
+                    .setPeerShards(() -> IntStream.range(0, shards)
+                            .filter(other -> other != own)
+                            .mapToObj(other -> new PeerShard(
+                                    other,
+                                    brokerName(other),
+                                    "127.0.0.1:10911",
+                                    "",
+                                    0,
+                                    brokers.get(other).catalog()))
+                            .toList());
             var identity =
                     new ShardIdentity("c", brokerName(number), "127.0.0.1:10911", HOST, new CreationRules(true, true));
             followed.get(number).follow(new Link(leader.lead(number, brokers.get(number), identity)));
