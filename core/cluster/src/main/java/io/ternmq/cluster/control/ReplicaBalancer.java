@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaBalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaBalancer.class);
-    private static final long ROUND_MS = 2_000;
+    private static final long ROUND_MS = 500;
     private static final long ZONES_MS = 10_000;
-    private static final int FAILED_ROUNDS_MAX = 5;
+    private static final int FAILED_ROUNDS_MAX = 20;
 
     private final ClusterSettings settings;
     private final Supplier<ReplicaPlacement> placement;

@@ -66,17 +66,18 @@ public record Schedule(List<Round> rounds) {
      */
     public static Schedule ofGrowth(long seed, List<Fault> faults, int roundCount) {
         var random = new Random(seed * 0x9E3779B97F4A7C15L);
-        List<Fault> steps =
-                new ArrayList<>(List.of(Fault.FORM_CLUSTER, Fault.ADD_SHARD, Fault.ADD_SHARD, Fault.EXTEND_TOPICS));
-        if (seed % 2 == 0) {
-            steps.add(Fault.SET_REPLICAS);
-        }
-        steps.addAll(List.of(Fault.ADD_NODES, Fault.SET_REPLICAS, Fault.LOST_ZONE));
+        List<List<Fault>> steps = new ArrayList<>(
+                List.of(List.of(Fault.FORM_CLUSTER), List.of(Fault.ADD_SHARD), List.of(Fault.ADD_SHARD)));
+        steps.addAll(
+                seed % 2 == 0
+                        ? List.of(List.of(Fault.EXTEND_TOPICS, Fault.SET_REPLICAS), List.of(Fault.ADD_NODES))
+                        : List.of(List.of(Fault.EXTEND_TOPICS, Fault.ADD_NODES)));
+        steps.addAll(List.of(List.of(Fault.SET_REPLICAS), List.of(Fault.LOST_ZONE)));
         List<Integer> gaps = random.ints(roundCount, 1, steps.size()).boxed().toList();
 
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
-            boolean hasShards = i > steps.indexOf(Fault.ADD_SHARD);
+            boolean hasShards = i > steps.indexOf(List.of(Fault.ADD_SHARD));
             List<Fault> possible = new ArrayList<>(faults);
             possible.removeIf(fault -> fault == Fault.SPLIT_LEADERS && !hasShards);
             for (int n = Collections.frequency(gaps, i); n > 0 && !possible.isEmpty(); n--) {
@@ -88,7 +89,7 @@ public record Schedule(List<Round> rounds) {
             Stream<Fault> beside = possible.stream()
                     .filter(fault -> fault.scope == Scope.SHARED)
                     .limit(1 + random.nextInt(FAULTS_AT_ONCE_MAX - 1));
-            List<Fault> hand = Stream.concat(Stream.of(steps.get(i)), beside).toList();
+            List<Fault> hand = Stream.concat(steps.get(i).stream(), beside).toList();
             // A step destroys no copy of the data, so the next round need not wait for the recovery from it.
             boolean awaitsRecovery = i == steps.size() - 1 || random.nextInt(3) == 0;
             rounds.add(new Round(entries(random, hand), awaitsRecovery, Duration.ZERO));

@@ -50,7 +50,8 @@ class ScheduleTest {
         assertThat(schedule.rounds())
                 .filteredOn(round -> !faults.contains(round.entries().get(0).fault()))
                 .hasSize(schedule.rounds().size() - 2)
-                .allSatisfy(step -> assertThat(step.entries()).hasSizeBetween(2, 3))
+                .allSatisfy(
+                        step -> assertThat(step.entries()).anyMatch(entry -> entry.fault().scope == Fault.Scope.SHARED))
                 .last()
                 .matches(Schedule.Round::awaitsRecovery);
     }

@@ -24,11 +24,23 @@ final class OrderRules {
             return consecutiveSends(history, read.topic(), (earlier, later) -> {
                 Operation a = first.get(earlier.id());
                 Operation b = first.get(later.id());
-                return a == null || b == null || (a.partition().equals(b.partition()) && a.offset() < b.offset())
+                if (a == null || b == null) {
+                    return Stream.empty();
+                }
+                boolean isInOrder = a.partition().equals(b.partition())
+                        ? a.offset() < b.offset()
+                        : mayHaveMoved(history, earlier, later);
+                return isInOrder
                         ? Stream.empty()
                         : Stream.of(Violation.of("a key's messages are stored out of order", earlier, later, a, b));
             });
         });
+    }
+
+    /** A key changes its partition only at the moment when the topic is extended. */
+    private static boolean mayHaveMoved(History history, Operation earlier, Operation later) {
+        return history.ofTopic(Type.EXTEND_TOPIC, later.topic()).stream()
+                .anyMatch(extension -> extension.overlaps(earlier.startMicros(), later.endMicros()));
     }
 
     static Stream<Violation> deliveryOrder(History history) {

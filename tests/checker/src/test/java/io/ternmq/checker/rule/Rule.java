@@ -24,7 +24,7 @@ public enum Rule {
     DELETION(true, AdminRules::deletion),
     /** A setting keeps the value that was set last. */
     SETTINGS(true, AdminRules::settings),
-    /** A partition keeps the messages of an ordering key in the order of their sends. */
+    /** One partition keeps the messages of an ordering key in the order of their sends, until the topic is extended. */
     STORED_ORDER(true, OrderRules::storedOrder),
     /** An ordered group gets a message only after it has handled the earlier ones with the same key. */
     DELIVERY_ORDER(true, OrderRules::deliveryOrder),

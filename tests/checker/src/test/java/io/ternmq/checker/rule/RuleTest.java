@@ -145,6 +145,17 @@ class RuleTest {
                         s -> s.sendKeyed("a", UNKNOWN).sendKeyed("b", OK).read("b", "a"),
                         s -> s.sendKeyed("a", OK).sendKeyed("b", OK).read("b", "a")),
                 row(
+                        Rule.STORED_ORDER,
+                        "a key moves after its topic was extended",
+                        s -> s.sendKeyed("a", OK)
+                                .add(Type.EXTEND_TOPIC, OK)
+                                .sendKeyed("b", OK)
+                                .readEachInOwnPartition("a", "b"),
+                        s -> s.add(Type.EXTEND_TOPIC, OK)
+                                .sendKeyed("a", OK)
+                                .sendKeyed("b", OK)
+                                .readEachInOwnPartition("a", "b")),
+                row(
                         Rule.DELIVERY_ORDER,
                         "a message overtakes a retry",
                         s -> ordered(s)

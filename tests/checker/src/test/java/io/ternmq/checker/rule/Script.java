@@ -145,6 +145,15 @@ final class Script {
         return this;
     }
 
+    Script readEachInOwnPartition(String... ids) {
+        String key = "read " + nowMicros;
+        add(operation(Type.READ).key(key).value(1), Outcome.OK);
+        for (int i = 0; i < ids.length; i++) {
+            add(operation(Type.STORED).key(key).id(ids[i]).at("shard/" + i, 0), Outcome.OK);
+        }
+        return this;
+    }
+
     Script readTable(String name, String... ids) {
         String key = "read " + nowMicros;
         add(operation(Type.READ).topic(name).key(key).value(1), Outcome.OK);

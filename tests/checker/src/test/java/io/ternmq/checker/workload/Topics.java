@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The topics and groups that last for a whole run. */
 final class Topics {
@@ -109,13 +110,13 @@ final class Topics {
         }
     }
 
-    /** Ordered topics keep their partitions, which shows that a new shard moves no key. */
-    private boolean isExtensible(String topic) {
-        return protocols.stream()
+    /** Some clients cannot follow a key that moves. Their ordered topics show instead that a new shard moves no key. */
+    private static boolean isExtensible(String topic) {
+        return Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
                 .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
     }
 
-    private void create(
+    private static void create(
             Actor actor,
             JavaClient client,
             String topic,
