@@ -356,6 +356,12 @@ public final class ServerOptions {
         return administer(context, false, timeout(), work);
     }
 
+    /** Like {@link #administer}, for a call that the server holds for up to {@code wait} before it responds. */
+    public <T, E extends Exception> T administerAndWait(CommandContext context, Duration wait, AdminWork<T, E> work)
+            throws E {
+        return administer(context, false, timeout().plus(wait), work);
+    }
+
     /** Like {@link #administer}, but first creates the tables in a database that lacks them. */
     <T, E extends Exception> T administerOrCreate(CommandContext context, AdminWork<T, E> work) throws E {
         return administer(context, true, timeout(), work);

@@ -249,24 +249,17 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /**
-     * Inspects the data directory of a stopped node for forced recovery after a permanent loss of quorum.
+     * Inspects the shards of a stopped node for forced recovery after a permanent loss of quorum.
      *
-     * @param detach whether to detach the log from the old cluster, so that the node can bootstrap a new cluster with
-     *     this log
      * @throws IOException if the directory is not a cluster node's, is in use, or an I/O error occurs
      */
-    public static NodeRescue rescue(ServerConfig serverConfig, Path data, boolean detach) throws IOException {
-        return NodeRescue.run(EngineSettings.shard(serverConfig), data, detach, SystemEpochClock.INSTANCE);
+    public static List<NodeRescue> inspectForRescue(ServerConfig serverConfig, Path data) throws IOException {
+        return NodeRescue.inspectAll(EngineSettings.shard(serverConfig), data, SystemEpochClock.INSTANCE);
     }
 
-    /** Detaches every shard of a stopped node from its cluster, as {@link #rescue} does with one. Safe to repeat. */
+    /** Detaches every shard of a stopped node, so that the node can bootstrap a new cluster. Safe to repeat. */
     public static List<NodeRescue> rescueAll(ServerConfig serverConfig, Path data) throws IOException {
         return NodeRescue.detachAll(EngineSettings.shard(serverConfig), data, SystemEpochClock.INSTANCE);
-    }
-
-    /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
-    public static List<Path> shardDirectories(Path data) {
-        return DataDirectory.shards(data);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.ServerOptions;
+import io.ternmq.server.wiring.cluster.ShardAddition;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -34,7 +35,7 @@ final class ClusterAddShardCommand extends LeafCommand {
 
     @Override
     public Integer call() throws IOException {
-        return server.administer(context, admin -> {
+        return server.administerAndWait(context, ShardAddition.LEADER_WAIT, admin -> {
             boolean isAdded = admin.cluster().addShard(shards);
             return printResult(
                     Map.of("shards", shards, "added", isAdded),

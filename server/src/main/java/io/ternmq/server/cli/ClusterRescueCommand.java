@@ -5,6 +5,7 @@ import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.SettingsReader;
 import io.ternmq.server.wiring.cluster.NodeRescue;
 import java.io.IOException;
@@ -43,29 +44,11 @@ final class ClusterRescueCommand extends LeafCommand {
 
     @Override
     public Integer call() throws IOException {
-        List<Path> directories = ClusteredServer.shardDirectories(data);
-        List<NodeRescue> found = new ArrayList<>();
-        // Every shard is inspected before any shard is detached from the old cluster.
-        for (Path directory : directories) {
-            found.add(ClusteredServer.rescue(new SettingsReader().settings(), directory, false));
-        }
-        if (leaves) {
-            requireAll(directories, found);
-            found = ClusteredServer.rescueAll(new SettingsReader().settings(), data);
-        }
+        ServerConfig settings = new SettingsReader().settings();
+        List<NodeRescue> found =
+                leaves ? ClusteredServer.rescueAll(settings, data) : ClusteredServer.inspectForRescue(settings, data);
         context.out().println(common.json() ? json(found) : text(found));
         return ExitStatus.OK;
-    }
-
-    private static void requireAll(List<Path> directories, List<NodeRescue> found) throws IOException {
-        for (int number = 0; number < found.size(); number++) {
-            if (!found.get(number).hasReplica()) {
-                throw new IOException("shard " + number + " is not on this node (expected: the directories "
-                        + directories.get(number).resolve("shard-0") + " and "
-                        + directories.get(number).resolve("cluster")
-                        + ", copied from the node with the highest position)");
-            }
-        }
     }
 
     private String text(List<NodeRescue> shards) {
@@ -80,7 +63,8 @@ final class ClusterRescueCommand extends LeafCommand {
                     + found.positionBytes()
                     + (found.completed() == 0 ? "" : ", with " + found.completed() + " pending batches"));
         }
-        boolean hasLeft = shards.stream().allMatch(shard -> shard.backupDirectory() != null);
+        boolean hasLeft = shards.get(0).backupDirectory() != null
+                && shards.stream().filter(NodeRescue::hasReplica).allMatch(shard -> shard.backupDirectory() != null);
         lines.add(
                 !hasLeft
                         ? "This node has not left its cluster yet: run again with --yes on the node with the "

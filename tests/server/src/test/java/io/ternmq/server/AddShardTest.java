@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
+import io.ternmq.Reader;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.cluster.control.ShardsControl;
+import io.ternmq.server.cli.CommandRun;
 import io.ternmq.server.settings.ServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards are added to servers and clusters whose clients keep running. */
 @Tag("slow")
@@ -56,6 +62,9 @@ class AddShardTest {
     private final Map<Integer, AutoCloseable> running = new ConcurrentHashMap<>();
     private List<Integer> ports = List.of();
     private int founderCount;
+    private boolean isCluster;
+    private List<String> moreSettings = List.of();
+    private String token = "";
     private int replicas;
     private long longestSendNs;
 
@@ -73,9 +82,11 @@ class AddShardTest {
         found(nodes, replicaCount);
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
         try (TernMQ mq = open(nodes - 1)) {
+            mq.admin().putTopic("sensors", 1);
             mq.admin().putTopic("orders", 2);
             mq.admin().configureGroup("billing", group -> group.ordered(true));
-            subscribeByMqtt("-E");
+            subscribeByMqtt("watcher", "devices/#", "-E");
+            subscribeByMqtt("worker", "$share/workers/sensors/#", "-E");
             try (var unused = consume(mq, received)) {
                 List<Integer> sent = sendWhileAddingAShard(mq);
                 patiently()
@@ -84,6 +95,7 @@ class AddShardTest {
                                 .allSatisfy(numbers ->
                                         assertThat(numbers.stream().distinct()).isEqualTo(sent)));
             }
+            mq.admin().putTopic("sensors", 2);
             mq.admin().putTopic("orders", 3);
         }
         awaitTopicOnSecondShard(0, "orders", "extended 0");
@@ -148,9 +160,18 @@ class AddShardTest {
             Mosquitto.pub(ports.get(0) + MQTT_ABOVE, "-q", "1", "-t", "devices/" + i, "-m", "m" + i)
                     .success();
         }
-        assertThat(subscribeByMqtt("-C", "" + KEYS).lines().distinct()).hasSize(KEYS);
+        assertThat(subscribeByMqtt("watcher", "devices/#", "-C", "" + KEYS)
+                        .lines()
+                        .distinct())
+                .hasSize(KEYS);
         assertThat(api(0).get("topics/devices?broker=" + SECOND).get("messages").asInt())
                 .isBetween(1, KEYS - 1);
+
+        // This shared subscription is older than the shard to which its topic was extended.
+        awaitTopicOnSecondShard(0, "sensors", "extended");
+        assertThat(subscribeByMqtt("worker", "$share/workers/sensors/#", "-C", "1"))
+                .contains("extended");
+
         Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + (ports.get(0) + KAFKA_ABOVE));
         try (var kafka = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             assertThat(kafka.partitionsFor("orders")).hasSize(6);
@@ -161,8 +182,8 @@ class AddShardTest {
         }
     }
 
-    private String subscribeByMqtt(String... until) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("-i", "watcher", "-c", "-q", "1", "-t", "devices/#"));
+    private String subscribeByMqtt(String client, String filter, String... until) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("-i", client, "-c", "-q", "1", "-t", filter));
         arguments.addAll(List.of(until));
         return Mosquitto.sub(ports.get(0) + MQTT_ABOVE, arguments.toArray(String[]::new))
                 .success();
@@ -240,33 +261,133 @@ class AddShardTest {
         assertThat(brokersOf(0, "new")).containsExactlyInAnyOrder(FIRST, SECOND);
     }
 
-    @Test
-    void aClientOfTheExternalAddressReachesTheNewShard() throws Exception {
-        int port = NodePorts.find(1).get(0);
-        String external = "127.0.0.1:" + (port + 2);
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void aClientOfTheExternalAddressReachesTheNewShardAndItsFollowers(int nodes) throws Exception {
+        ports = NodePorts.find(nodes);
+        String external = "127.0.0.1:" + (ports.get(0) + 2);
+        founderCount = nodes;
+        isCluster = nodes > 1;
+        moreSettings = List.of("external.address=" + external, "cluster.follower-read-lag=1", "mqtt.enabled=false");
+        start(IntStream.range(0, nodes).toArray());
+        token = Files.readString(data(0).resolve("http-token")).strip();
+
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
-        try (var server = ServerFixture.start(
-                        folder, "broker.port=" + port, "grpc.enabled=false", "external.address=" + external);
-                TernMQ mq = TernMQ.at("tern://" + external)
-                        .set("request.timeout", "60s")
-                        .open()) {
-            var api = new HttpApi(
-                    server.server().httpPorts().get(0),
-                    Files.readString(folder.resolve("http-token")).strip());
-            api.text("PUT", "topics/old", "{\"partitions\": 1}");
-            var unusedReceipt = mq.producer()
-                    .timeout(PATIENCE)
-                    .open()
-                    .send(Message.to("old").body("m"));
-            api.text("PUT", "cluster/shards", "{\"count\": 2}");
-            api.text("PUT", "topics/orders", "{\"partitions\": 1}");
-            assertThat(Set.copyOf(sendToEachKey(mq.producer().timeout(PATIENCE).open(), 0)
-                            .values()))
-                    .hasSize(2);
+        try (TernMQ mq =
+                TernMQ.at("tern://" + external).set("request.timeout", "60s").open()) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            patiently().untilAsserted(() -> api(0).text("PUT", "topics/old", "{\"partitions\": 1}"));
+            var unusedReceipt = producer.send(Message.to("old").body("m"));
+            assertThat(addShard(0, 2)).isEqualTo("{\"count\":2}");
+            api(0).text("PUT", "topics/orders", "{\"partitions\": 1}");
+
+            assertThat(Set.copyOf(sendToEachKey(producer, 0).values())).hasSize(2);
             try (var unused = consume(mq, received)) {
                 patiently().until(() -> received.size() == KEYS);
             }
+            patiently().untilAsserted(() -> assertThat(readOrders(mq, KEYS)).hasSize(KEYS));
+            if (isCluster) {
+                patiently().until(() -> readOrders(mq, KEYS).size() == KEYS && hasFollowerOfSecondShardServed());
+            }
         }
+    }
+
+    private static Set<String> readOrders(TernMQ mq, int count) {
+        try (Reader reader = mq.reader("orders").startAt(StartAt.EARLIEST).open()) {
+            return IntStream.range(0, count)
+                    .mapToObj(i -> reader.read(1, PATIENCE).get(0).text())
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    private boolean hasFollowerOfSecondShardServed() throws Exception {
+        return api(0).text("GET", "/metrics", "")
+                .lines()
+                .anyMatch(line -> line.startsWith("ternmq_follower_read_messages_total{")
+                        && line.contains(SECOND)
+                        && Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
+    }
+
+    @Test
+    void aBackupDuringAnAdditionIsCompleteOrFailsAndTheNextOneRestoresBothShards() throws Exception {
+        String backups = folder.resolve("backups").toString();
+        moreSettings = List.of("backup.destination=" + backups, "backup.rate=1MiB");
+        found(1, 0);
+        var tern = new CommandRun();
+        try (TernMQ mq = open(0)) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            mq.admin().putTopic("orders", 2);
+            var unusedBefore = sendToEachKey(producer, 0);
+            var noise = new byte[2 << 20];
+            new Random(1).nextBytes(noise);
+            var unusedReceipt = producer.send(Message.to("large").body(noise));
+
+            api(0).text("POST", "backups", "");
+            patiently().until(() -> Files.exists(Path.of(backups)));
+            assertThat(mq.admin().addShard(2)).isTrue();
+            JsonNode status = patiently().until(() -> api(0).get("backups/status"), now -> !now.hasNonNull("running"));
+            // A busy machine may finish the backup before the addition.
+            if (!status.hasNonNull("last")) {
+                assertThat(status.path("failure").asText()).contains("a shard was added during the backup");
+            }
+            mq.admin().putTopic("orders", 3);
+        }
+        awaitTopicOnSecondShard(0, "orders", "extended 0");
+        assertThat(tern.run("backup", backups, "--rate", "0", "--connect", "127.0.0.1:" + ports.get(0)))
+                .as(tern::err)
+                .isZero();
+        stop(0);
+
+        assertThat(tern.run("restore", backups, "--data", data(1).toString()))
+                .as(tern::err)
+                .isZero();
+        start(1);
+        try (TernMQ mq = open(1)) {
+            assertThat(readOrders(mq, KEYS + 1)).hasSize(KEYS + 1).contains("extended 0");
+        }
+    }
+
+    @Test
+    void aRescueCompletesAHalfStartedShardButNeverReplacesOneThatTopicsUse() throws Exception {
+        found(3, 0);
+        api(0).text("PUT", "topics/orders", "{\"partitions\": 1}");
+        api(0).text("POST", "topics/orders/messages", "{\"body\": \"kept\"}");
+        for (int node : List.of(1, 2)) {
+            Files.createFile(data(node).resolve("shards"));
+        }
+        new Thread(new FutureTask<>(() -> addShard(0, 2))).start();
+        Path membership = data(0).resolve("shards/1/cluster/node");
+        patiently().until(() -> Files.exists(membership));
+        stopAll();
+        Files.delete(membership); // as after a crash just before it is written
+
+        var tern = new CommandRun();
+        String data = data(0).toString();
+        assertThat(tern.run("cluster", "rescue", "--data", data)).as(tern::err).isZero();
+        assertThat(tern.out()).contains("shard 0 goes up to position", "Shard 1 is not on this node");
+        for (int repeat = 0; repeat < 2; repeat++) {
+            assertThat(tern.run("cluster", "rescue", "--data", data, "--yes"))
+                    .as(tern::err)
+                    .isZero();
+            assertThat(tern.out()).contains("Bootstrap the new cluster");
+        }
+        founderCount = 1;
+        start(0);
+        patiently().untilAsserted(() -> assertThat(addShard(0, 2)).isEqualTo("{\"count\":2}"));
+        api(0).text("PUT", "topics/new", "{\"partitions\": 1}");
+        awaitTopicOnSecondShard(0, "new", "m");
+        assertThat(brokersOf(0, "orders")).containsExactly(FIRST);
+        try (TernMQ mq = open(0)) {
+            assertThat(readOrders(mq, 1)).containsExactly("kept");
+        }
+        stop(0);
+
+        Files.delete(membership);
+        assertThat(tern.run("cluster", "rescue", "--data", data, "--yes")).isNotZero();
+        assertThat(tern.err()).contains("shard 1 is not on this node");
+        Files.move(data(0).resolve("shards"), folder.resolve("elsewhere"));
+        assertThat(tern.run("cluster", "rescue", "--data", data, "--yes")).isNotZero();
+        assertThat(tern.err()).contains("shard 1 is not on this node");
     }
 
     @Test
@@ -279,8 +400,25 @@ class AddShardTest {
         api(0).text("PUT", "topics/new", "{\"partitions\": 1}");
         stop(0);
         founderCount = 2;
+        isCluster = true;
         start(0, 1);
         awaitTopicOnSecondShard(1, "new", "m");
+    }
+
+    /** It takes the 20 s for which the cluster waits for the new shard's leader. */
+    @Test
+    @Tag("soak")
+    void theCommandWaitsForTheLeaderBeyondItsRequestTimeout() throws Exception {
+        found(3, 0);
+        for (int node : List.of(1, 2)) {
+            Files.createFile(data(node).resolve("shards"));
+        }
+        int follower = cluster(0).ledShards().isEmpty() ? 0 : 1;
+        var tern = new CommandRun();
+
+        assertThat(tern.run("cluster", "add-shard", "--shards", "2", "--connect", "127.0.0.1:" + ports.get(follower)))
+                .isNotZero();
+        assertThat(tern.err()).contains("shard 1 has no leader yet");
     }
 
     @Test
@@ -336,7 +474,7 @@ class AddShardTest {
     }
 
     private HttpApi api(int node) {
-        return new HttpApi(ports.get(node) - 3, "");
+        return new HttpApi(ports.get(node) - 3, token);
     }
 
     private TernMQ open(int node) {
@@ -356,6 +494,7 @@ class AddShardTest {
     /** Starts a standalone server or a cluster, with one shard. One more node can join it. */
     private void found(int nodes, int replicaCount) throws IOException {
         founderCount = nodes;
+        isCluster = nodes > 1;
         replicas = replicaCount;
         ports = NodePorts.find(nodes + 1);
         start(IntStream.range(0, nodes).toArray());
@@ -377,7 +516,8 @@ class AddShardTest {
                 "http.port=" + (port - 3),
                 "mqtt.port=" + (port + MQTT_ABOVE),
                 "kafka.port=" + (port + KAFKA_ABOVE)));
-        if (founderCount > 1) {
+        settings.addAll(moreSettings);
+        if (isCluster) {
             String founders = ports.stream()
                     .limit(founderCount)
                     .map(each -> "127.0.0.1:" + each)
@@ -391,7 +531,7 @@ class AddShardTest {
         }
         ServerConfig config = ServerFixture.settings(data(node), settings.toArray(String[]::new));
         try {
-            running.put(node, founderCount > 1 ? ClusteredServer.start(config) : TernServer.start(config));
+            running.put(node, isCluster ? ClusteredServer.start(config) : TernServer.start(config));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
@@ -137,6 +138,17 @@ public final class ClusterRescue {
      */
     public static Path leave(Path directory) throws IOException {
         return ShardFiles.moveAside(directory, RescuedNodes.LOST_SUFFIX);
+    }
+
+    /** Replaces the data directory of a shard by an empty one, and keeps the old one beside it. Safe to repeat. */
+    public static void startAfresh(Path shard) throws IOException {
+        try (Stream<Path> files = Files.list(shard)) {
+            if (files.findAny().isEmpty()) {
+                return;
+            }
+        }
+        Path unused = ShardFiles.moveAside(shard, RescuedNodes.LOST_SUFFIX);
+        Files.createDirectory(shard);
     }
 
     /** Returns where the last {@link #leave} has moved the directory; null if the directory exists or never did. */

@@ -1,6 +1,7 @@
 package io.ternmq.server.wiring.cluster;
 
 import io.ternmq.backup.BackupHistory;
+import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.control.ClusterRescue;
 import io.ternmq.log.DataFormat;
@@ -14,6 +15,7 @@ import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.ReplicationFactor;
+import io.ternmq.shard.catalog.ShardCounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,13 +36,44 @@ import org.jspecify.annotations.Nullable;
 public record NodeRescue(
         long positionBytes, int completed, @Nullable Path backupDirectory, int replicas) {
     private static final long NO_REPLICA = -1;
+    private static final NodeRescue NOT_STARTED = new NodeRescue(NO_REPLICA, 0, null, ClusterLayout.EVERY_NODE);
 
     /** Returns whether the node has a replica of the shard. */
     public boolean hasReplica() {
         return positionBytes != NO_REPLICA;
     }
 
-    public static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
+    /** Inspects every shard that has a directory, or that topics use. Changes nothing. */
+    public static List<NodeRescue> inspectAll(ShardSettings storage, Path data, EpochClock clock) throws IOException {
+        List<NodeRescue> shards = new ArrayList<>(List.of(run(storage, data, false, clock)));
+        int count = Math.max(DataDirectory.shards(data).size(), usedShardCount(storage, data, clock));
+        for (int number = 1; number < count; number++) {
+            Path shard = DataDirectory.ofShard(data, number);
+            shards.add(isStarted(shard) ? run(storage, shard, false, clock) : NOT_STARTED);
+        }
+        return shards;
+    }
+
+    /** Returns false if the node stopped before it became a member of the shard. */
+    private static boolean isStarted(Path shard) {
+        Path cluster = DataDirectory.cluster(shard);
+        return ClusterNode.hasMembership(cluster) || ClusterRescue.left(cluster) != null;
+    }
+
+    /** Returns the number of shards that topics may use, or 0 if it is not stored on this node. */
+    private static int usedShardCount(ShardSettings storage, Path data, EpochClock clock) throws IOException {
+        if (!ClusterRescue.hasShard(DataDirectory.cluster(data))) {
+            return 0;
+        }
+        try (ShardLog log =
+                ShardLog.open(storage, DiskDirectory.open(DataDirectory.shard(data)), clock, ShardListener.NO_OP)) {
+            return ShardCounts.parse(log.setting(ShardCounts.KEY)).latest();
+        } finally {
+            DirectoryOwner.of(data).takeAll();
+        }
+    }
+
+    private static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
             throws IOException {
         DataFormat.checkForRescue(data);
         Path cluster = DataDirectory.cluster(data);
@@ -87,12 +120,18 @@ public record NodeRescue(
      * starting with its shards in two clusters. Safe to repeat.
      */
     public static List<NodeRescue> detachAll(ShardSettings storage, Path data, EpochClock clock) throws IOException {
+        requireUsedShards(storage, data, clock);
         LogDirectory root = DiskDirectory.open(data);
         root.open(DataFormat.RESCUING, OpenMode.CREATE).close();
         root.fsync();
         List<NodeRescue> shards = new ArrayList<>();
         for (Path shard : DataDirectory.shards(data)) {
-            shards.add(run(storage, shard, true, clock));
+            if (shards.isEmpty() || isStarted(shard)) {
+                shards.add(run(storage, shard, true, clock));
+            } else {
+                ClusterRescue.startAfresh(shard);
+                shards.add(NOT_STARTED);
+            }
         }
         if (shards.get(0).hasReplica() && shards.get(0).replicas() != ClusterLayout.EVERY_NODE) {
             keepReplicationFactor(storage, data, shards.get(0).replicas(), clock);
@@ -100,6 +139,21 @@ public record NodeRescue(
         root.delete(DataFormat.RESCUING);
         root.fsync();
         return shards;
+    }
+
+    /** A shard whose addition never finished holds no messages, so the new cluster may start it empty. */
+    private static void requireUsedShards(ShardSettings storage, Path data, EpochClock clock) throws IOException {
+        List<NodeRescue> found = inspectAll(storage, data, clock);
+        int usedCount = usedShardCount(storage, data, clock);
+        for (int number = 0; number < found.size(); number++) {
+            Path shard = number == 0 ? data : DataDirectory.ofShard(data, number);
+            boolean isUnfinished = usedCount > 0 && number >= usedCount && !isStarted(shard);
+            if (!found.get(number).hasReplica() && !isUnfinished) {
+                throw new IOException("shard " + number + " is not on this node (expected: the directories "
+                        + DataDirectory.shard(shard) + " and " + DataDirectory.cluster(shard)
+                        + ", copied from the node with the highest position)");
+            }
+        }
     }
 
     /** Stores the factor of the old cluster's bootstrap in the metadata shard, unless that has a later one. */

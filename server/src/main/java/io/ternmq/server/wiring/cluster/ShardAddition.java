@@ -14,6 +14,7 @@ import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class ShardAddition implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Less than the time for which an admin call waits. */
-    private static final long LEADER_NS_MAX = TimeUnit.SECONDS.toNanos(20);
+    public static final Duration LEADER_WAIT = Duration.ofSeconds(20);
 
     private static final String OK = "ok";
 
@@ -230,7 +231,7 @@ public final class ShardAddition implements AutoCloseable {
     }
 
     private void awaitRecorded(int shardCount) {
-        long endNs = runtime.nanoClock().nanoTime() + LEADER_NS_MAX;
+        long endNs = runtime.nanoClock().nanoTime() + LEADER_WAIT.toNanos();
         while (runtime.node().router().metadata().catalog().shardCount() < shardCount) {
             if (isClosed || runtime.nanoClock().nanoTime() - endNs >= 0) {
                 throw new RejectedException(
