@@ -5,6 +5,7 @@ import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
 import io.ternmq.bench.compare.ComparisonBench;
+import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.KafkaBench;
 import io.ternmq.bench.compare.KafkaToolsBench;
@@ -30,6 +31,7 @@ import io.ternmq.bench.load.ManyTopics;
 import io.ternmq.bench.load.TimerLoad;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.responder.NullResponder;
+import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.OrderedLoad;
 import io.ternmq.bench.throughput.ThroughputLoad;
 import java.util.Arrays;
@@ -38,7 +40,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, node, clients, access, kafka, kafka-tools, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -69,6 +71,8 @@ public final class BenchMain {
         return switch (tool) {
             case "compare" -> new ComparisonBench(options, System.out).run();
             case "cluster" -> new ClusterBench(options, System.out).run();
+            case "growth" -> new GrowthBench(options, System.out).run();
+            case "growth-load" -> new GrowthLoad(options, System.out).run();
             case "node" -> new NodeBench(options, System.out).run();
             case "clients" -> new ClientsBench(options, System.out).run();
             case "access" -> new AccessBench(options, System.out).run();

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * A three-node TernMQ cluster with default settings.
@@ -35,20 +36,43 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards)
         if (flush != Flush.SYNC) {
             throw new IllegalArgumentException("flush: " + flush + " (expected: SYNC, which a cluster always does)");
         }
-        Path data = Directories.recreate(workDirectory.resolve("ternmq-cluster-data"));
+        return start("cluster.replicas=0");
+    }
+
+    /** Starts with one more {@code KEY=VALUE} setting. */
+    ServerProcesses start(String setting) throws IOException, InterruptedException {
+        Directories.recreate(dataDirectory());
         ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
-        for (int port : NODES) {
+        String nodes = String.join(",", addresses());
+        startNodes(servers, NODES, List.of("--cluster", nodes, "--set", "cluster.shards=" + shards, "--set", setting));
+        return servers;
+    }
+
+    /** Lets more nodes join the three. */
+    void join(ServerProcesses servers, int count) throws IOException, InterruptedException {
+        List<Integer> ports = IntStream.range(NODES.size(), NODES.size() + count)
+                .mapToObj(node -> Ports.BROKER + node * 1_000)
+                .toList();
+        startNodes(servers, ports, List.of("--join", String.join(",", addresses())));
+    }
+
+    private void startNodes(ServerProcesses servers, List<Integer> ports, List<String> options)
+            throws IOException, InterruptedException {
+        for (int port : ports) {
             List<String> command = new ArrayList<>(
                     List.of(distributionDirectory.resolve("bin/tern").toString(), "server"));
-            command.addAll(List.of("--data", data.resolve("n" + port).toString(), "--port", Integer.toString(port)));
-            command.addAll(List.of("--cluster", String.join(",", addresses())));
-            command.addAll(List.of("--set", "cluster.shards=" + shards));
+            command.addAll(List.of("--data", dataDirectory().resolve("n" + port).toString()));
+            command.addAll(List.of("--port", Integer.toString(port)));
+            command.addAll(options);
             servers.start("ternmq-" + port, command, Map.of(), port);
         }
-        for (int port : NODES) { // a node listens before the cluster has a leader
+        for (int port : ports) { // a node listens before the cluster has a leader
             servers.awaitOutput("ternmq-" + port, " is ready");
         }
-        return servers;
+    }
+
+    private Path dataDirectory() {
+        return workDirectory.resolve("ternmq-cluster-data");
     }
 
     @Override
