@@ -18,7 +18,8 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
 
     CompletableFuture<ReadResponse> read(ReadRequest request) {
         PendingRead read = new PendingRead(request);
-        access.limit(read.result(), new ReadResponse(List.of(), request.offset()), request.waitAtMost());
+        access.limit(
+                read.result(), new ReadResponse(List.of(), request.offset(), request.history()), request.waitAtMost());
         read.from(request.offset());
         return read.result();
     }
@@ -30,9 +31,11 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
         private final ReadRequest request;
         private final TopicSubscription subscription;
         private final long untilMs;
+        private int queueNo;
 
         PendingRead(ReadRequest request) {
             this.request = request;
+            this.queueNo = request.history() instanceof Integer known ? known : OffsetReadResult.UNKNOWN_QUEUE;
             this.subscription = Filters.subscription(request.partition().topic(), request.filter());
             this.untilMs = client.shard().timeMs() + request.waitAtMost().toMillis();
         }
@@ -65,12 +68,19 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
          */
         @Override
         public void onSuccess(OffsetReadResult end) {
+            if (OffsetReadResult.isRecreated(queueNo, end.queueNo())) {
+                queueNo = end.queueNo();
+                discard();
+                from(0);
+                return;
+            }
+            queueNo = end.queueNo();
             boolean shouldContinue = end.kind() == OffsetReadResult.Kind.PASSED_OVER
                     || (end.kind() == OffsetReadResult.Kind.OUT_OF_RANGE && end.nextOffset() < end.maxOffset());
             if (shouldContinue && !isAbandoned() && client.shard().timeMs() < untilMs) {
                 from(end.nextOffset());
             } else {
-                result().complete(new ReadResponse(messages(), end.nextOffset()));
+                result().complete(new ReadResponse(messages(), end.nextOffset(), queueNo));
             }
         }
     }

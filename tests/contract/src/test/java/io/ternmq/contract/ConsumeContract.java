@@ -495,6 +495,23 @@ abstract class ConsumeContract {
         await().untilAsserted(() -> assertThat(received).containsExactly("new"));
     }
 
+    @Test
+    void aRunningConsumerReadsARecreatedTopicFromItsBeginning() {
+        mq.admin().putTopic(topic, 1);
+        List<String> received = new CopyOnWriteArrayList<>();
+        Subscription consumer = broadcasting(folder.resolve("offsets"), message -> received.add(message.text()));
+        sent("old", "old");
+        await().until(() -> received.size() == 2);
+
+        consumer.pause();
+        mq.admin().deleteTopic(topic);
+        mq.admin().putTopic(topic, 1);
+        sent("a", "b", "c");
+        consumer.resume();
+
+        await().untilAsserted(() -> assertThat(received).containsExactly("old", "old", "a", "b", "c"));
+    }
+
     private Subscription broadcasting(Path offsets, MessageHandler handler) {
         return mq.consumer(group)
                 .on(topic, handler)

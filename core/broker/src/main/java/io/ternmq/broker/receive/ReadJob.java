@@ -443,8 +443,8 @@ final class ReadJob {
         if (redirectable != null && follower != null) {
             redirectable.onRedirect(follower.brokerId(0), follower.address(0));
         }
-        response.onSuccess(
-                new OffsetReadResult(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
+        response.onSuccess(new OffsetReadResult(
+                kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo), queueNo));
     }
 
     private long nowMs() {

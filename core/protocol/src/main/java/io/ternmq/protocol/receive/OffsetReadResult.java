@@ -6,8 +6,25 @@ package io.ternmq.protocol.receive;
  * @param nextOffset the offset for the next read
  * @param minOffset the offset of the queue's oldest message
  * @param maxOffset the offset that the queue's next message will get
+ * @param queueNo differs from that of every earlier queue in the shard, even of a deleted topic with the same name; or
+ *     {@link #UNKNOWN_QUEUE}
  */
-public record OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
+public record OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset, int queueNo) {
+
+    public static final int UNKNOWN_QUEUE = -1;
+
+    /** The field of a pull response that carries {@link #queueNo}, for TernMQ's client. */
+    public static final String QUEUE_NO_FIELD = "queueNo";
+
+    public OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
+        this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE);
+    }
+
+    /** Returns whether two results of one partition come from different topics, so that their offsets are unrelated. */
+    public static boolean isRecreated(int queueNoBefore, int queueNo) {
+        return queueNoBefore != queueNo && queueNoBefore != UNKNOWN_QUEUE && queueNo != UNKNOWN_QUEUE;
+    }
+
     public enum Kind {
         FOUND,
         /** No message arrived before the timeout. */

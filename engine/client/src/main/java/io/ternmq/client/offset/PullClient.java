@@ -12,6 +12,7 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.PullRequest;
@@ -61,8 +62,17 @@ public final class PullClient {
         this.followers = new FollowerChoice(nanoClock);
     }
 
-    /** The messages of a pull, in order, and the offset at which the next pull starts. */
-    public record Found<M>(List<M> messages, long nextOffset) {}
+    /**
+     * The messages of a pull, in order, and the offset at which the next pull starts.
+     *
+     * @param queueNo see {@link OffsetReadResult#queueNo}
+     */
+    public record Found<M>(List<M> messages, long nextOffset, int queueNo) {
+
+        public Found(List<M> messages, long nextOffset) {
+            this(messages, nextOffset, OffsetReadResult.UNKNOWN_QUEUE);
+        }
+    }
 
     @FunctionalInterface
     public interface Records<M> {
@@ -77,11 +87,16 @@ public final class PullClient {
     }
 
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        return read(request, OffsetReadResult.UNKNOWN_QUEUE)
+                .thenApply(found -> new ReadResponse(found.messages(), found.nextOffset()));
+    }
+
+    /** @param queueNo that of the reader's last response. If the topic was recreated since, it is read from its start. */
+    CompletableFuture<Found<StoredMessage>> read(ReadRequest request, int queueNo) {
         ExactTagFilter tags = ExactTagFilter.of(request.filter());
         RecordReader records = new RecordReader(
                 request.partition().topic(), request.partition().broker());
-        return read(request, new MatchingMessages(records, tags))
-                .thenApply(found -> new ReadResponse(found.messages(), found.nextOffset()));
+        return read(request, new MatchingMessages(records, tags), queueNo, deadlineNs(request));
     }
 
     private record MatchingMessages(RecordReader records, ExactTagFilter tags) implements Records<StoredMessage> {
@@ -98,19 +113,26 @@ public final class PullClient {
 
     /** Long-polls for messages and decodes them with the given decoder. */
     public <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records) {
-        return read(
-                request, records, nanoClock.nanoTime() + request.waitAtMost().toNanos());
+        return read(request, records, OffsetReadResult.UNKNOWN_QUEUE, deadlineNs(request));
     }
 
-    private <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records, long deadlineNs) {
+    private long deadlineNs(ReadRequest request) {
+        return nanoClock.nanoTime() + request.waitAtMost().toNanos();
+    }
+
+    private <M> CompletableFuture<Found<M>> read(
+            ReadRequest request, Records<M> records, int queueNo, long deadlineNs) {
         return pull(request, records, deadlineNs).thenCompose(response -> {
+            if (OffsetReadResult.isRecreated(queueNo, response.queueNo())) {
+                return read(at(request, 0), records, response.queueNo(), deadlineNs);
+            }
             boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
             if (!response.messages().isEmpty() || timedOut) {
                 return CompletableFuture.completedFuture(response);
             }
             // Everything was filtered out, or the offset moved: continue from the offset that the server
             // returned.
-            return read(at(request, response.nextOffset()), records, deadlineNs);
+            return read(at(request, response.nextOffset()), records, response.queueNo(), deadlineNs);
         });
     }
 
@@ -167,13 +189,14 @@ public final class PullClient {
 
     private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
         followers.onResponse(request, response.get(PullRedirect.ADDRESS));
+        int queueNo = (int) response.getLong(OffsetReadResult.QUEUE_NO_FIELD, OffsetReadResult.UNKNOWN_QUEUE);
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->
-                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"));
+                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"), queueNo);
             case ResponseCode.PULL_NOT_FOUND ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()));
+                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()), queueNo);
             case ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset"));
+                new Found<>(List.of(), response.getLong("nextBeginOffset"), queueNo);
             default -> {
                 routeCache.invalidate(request.partition().topic());
                 throw WireErrors.rejected(what(request), response);

@@ -9,6 +9,7 @@ import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.OffsetReadResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,6 +51,11 @@ public final class ValidatedReads implements ConnectionListener {
      */
     private record LastRead(Sample sample, long readMs, long connectCount) {}
 
+    /** @param queueNo see {@link OffsetReadResult#queueNo} */
+    private record ReaderHistory(int queueNo, @Nullable LastRead last) {
+        static final ReaderHistory NONE = new ReaderHistory(OffsetReadResult.UNKNOWN_QUEUE, null);
+    }
+
     public ValidatedReads(PullClient pulls, OffsetClient offsets, EpochClock clock) {
         this.pulls = pulls;
         this.offsets = offsets;
@@ -65,8 +71,9 @@ public final class ValidatedReads implements ConnectionListener {
     public void lost(ServerConnection serverConnection) {}
 
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
-        LastRead last = request.history() instanceof LastRead known ? known : null;
-        return pulls.read(request).thenCompose(response -> {
+        ReaderHistory history = request.history() instanceof ReaderHistory known ? known : ReaderHistory.NONE;
+        return pulls.read(request, history.queueNo()).thenCompose(response -> {
+            LastRead last = OffsetReadResult.isRecreated(history.queueNo(), response.queueNo()) ? null : history.last();
             long count = connectCount.get();
             if (last == null || last.connectCount() == count) {
                 return CompletableFuture.completedFuture(withHistory(response, last, count));
@@ -78,7 +85,7 @@ public final class ValidatedReads implements ConnectionListener {
         });
     }
 
-    private ReadResponse withHistory(ReadResponse response, @Nullable LastRead earlier, long count) {
+    private ReadResponse withHistory(PullClient.Found<StoredMessage> response, @Nullable LastRead earlier, long count) {
         List<StoredMessage> messages = response.messages();
         LastRead last = null;
         if (!messages.isEmpty()) {
@@ -86,7 +93,7 @@ public final class ValidatedReads implements ConnectionListener {
         } else if (earlier != null) {
             last = new LastRead(earlier.sample(), earlier.readMs(), count);
         }
-        return new ReadResponse(messages, response.nextOffset(), last);
+        return new ReadResponse(messages, response.nextOffset(), new ReaderHistory(response.queueNo(), last));
     }
 
     /** Retention and compaction remove messages without moving the end back, so a gap below the end is no loss. */

@@ -16,6 +16,7 @@ final class PullResponseBuilder
         implements ResponseCollector<RecordBuffer, OffsetReadResult>, ResponseCollector.Redirectable {
     private final Exchange exchange;
     private final long offset;
+    private final boolean isOwnClient;
     private final boolean isBatched;
     private final @Nullable String zone;
     private @Nullable RecordBuffer records;
@@ -23,9 +24,11 @@ final class PullResponseBuilder
     private int nextBrokerId;
     private @Nullable String nextAddress;
 
-    PullResponseBuilder(Exchange exchange, long offset, boolean isBatched, @Nullable String zone) {
+    PullResponseBuilder(Exchange exchange, long offset, boolean isOwnClient, @Nullable String zone) {
         this.zone = zone;
-        this.isBatched = isBatched;
+        this.isOwnClient = isOwnClient;
+        // No batches via the external address, because the gateway must rewrite each full record.
+        this.isBatched = isOwnClient && exchange.connection().externalAddress() == null;
         this.exchange = exchange;
         this.offset = offset;
     }
@@ -73,6 +76,7 @@ final class PullResponseBuilder
                 .field(PullRedirect.BROKER_ID, nextBrokerId)
                 .field(PullRedirect.ADDRESS, nextAddress)
                 .field(PullRedirect.LOCATED_FROM, locations == null ? null : Long.toString(offset))
+                .field(OffsetReadResult.QUEUE_NO_FIELD, isOwnClient ? Integer.toString(end.queueNo()) : null)
                 .field("nextBeginOffset", end.nextOffset())
                 .field("minOffset", end.minOffset())
                 .field("maxOffset", end.maxOffset());

@@ -27,9 +27,7 @@ public final class RemotingPullHandler implements RemotingHandler {
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         PullRequest pull = PullRequest.read(request, names);
-        // No batches via the external address, because the gateway must rewrite each full record.
-        boolean isBatched = "true".equals(request.get(RecordBatchLayout.FIELD))
-                && exchange.connection().externalAddress() == null;
+        boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
         String zone = request.get(PullRedirect.ZONE);
         subscriptions.find(
                 exchange,
@@ -39,7 +37,7 @@ public final class RemotingPullHandler implements RemotingHandler {
                                 exchange.connection(),
                                 exchange.shard(),
                                 toRead(pull, subscription),
-                                new PullResponseBuilder(exchange, pull.queueOffset(), isBatched, zone)));
+                                new PullResponseBuilder(exchange, pull.queueOffset(), isOwnClient, zone)));
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {
