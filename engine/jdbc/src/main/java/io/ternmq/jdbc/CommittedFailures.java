@@ -39,9 +39,9 @@ final class CommittedFailures {
                         + " an unchanged session. If the work is missing, retry this dead letter. Use handleOnce()");
             }
             LOG.warn(
-                    "Message {} is skipped, because attempt {} committed once() and was then not acknowledged. If"
-                            + " that attempt failed before its work was done, the work is lost: MyBatis, for example,"
-                            + " commits when it closes an unchanged session. Use handleOnce(), which rolls back",
+                    "Message {} is skipped, because attempt {} committed once() and was then not acknowledged. That"
+                            + " is correct if its work was in that commit, as in a Spring transaction. Otherwise the work is lost: plain MyBatis, for example,"
+                            + " commits when it closes an unchanged session. There, use handleOnce(), which rolls back",
                     message,
                     recorded.number());
         }

@@ -167,7 +167,7 @@ public final class ShardServer implements AutoCloseable {
             LOG.error("Signed requests cannot be authenticated: {}", keyProblem);
         }
         if (isExposed && !broker.authentication().isRequired()) {
-            LOG.warn("Anyone who can reach a RocketMQ port of this server has full access, because it has no "
+            LOG.warn("Anyone who can reach a RocketMQ or Kafka port of this server has full access, because it has no "
                     + "users. To require authentication, run: tern user create admin --role admin --save "
                     + "admin.credentials");
         }

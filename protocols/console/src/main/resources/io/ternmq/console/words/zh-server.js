@@ -55,7 +55,7 @@ export default {
   'cluster: the node {node} has been unreachable for {n} s; restart or replace it': '集群：节点 {node} 已有 {n} 秒无法连接；请重启或替换该节点',
   'cluster: the node {node} lags by {n} batches; if the lag does not shrink, its disk or network is too slow': '集群：节点 {node} 落后 {n} 个批次；如果差距不缩小，说明其磁盘或网络过慢',
   'clock: it is {n} ms behind the log\'s time; the system clock was set back': '时钟：比日志时间慢 {n} 毫秒；系统时钟曾被回拨',
-  'no users: any client that can reach a RocketMQ port has full access; {command} enables authentication': '没有用户：能连接 RocketMQ 端口的客户端都拥有全部权限；执行 {command} 可启用身份认证',
+  'no users: any client that can reach a RocketMQ or Kafka port has full access; {command} enables authentication': '没有用户：能连接 RocketMQ 或 Kafka 端口的客户端都拥有全部权限；执行 {command} 可启用身份认证',
 
   // jobs
   'redrive dead letters of {group}': '重投 {group} 的死信',

@@ -198,9 +198,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void fail(Throwable cause) {
-        if (cause instanceof MalformedRequestException
-                || cause instanceof RejectedException
-                || cause instanceof DecoderException) {
+        if (cause instanceof MalformedRequestException) {
+            close(cause.getMessage()
+                    + ". This port is for Kafka's clients; is the client configured with the right one?");
+        } else if (cause instanceof RejectedException || cause instanceof DecoderException) {
             close(String.valueOf(cause.getMessage()));
         } else if (cause instanceof IOException) {
             LOG.debug("{} disconnected: {}", address, cause.getMessage());

@@ -127,7 +127,10 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     /** Logs the failure of a client's connection, and closes it. */
     public static void closeAfter(Throwable cause, Channel channel, RateLimitedLog warnings) {
         if (cause instanceof MalformedFrameException) {
-            warnings.warn("garbage", "Closed connection from " + channel.remoteAddress() + ": " + cause.getMessage());
+            warnings.warn(
+                    "garbage",
+                    "Closed connection from " + channel.remoteAddress() + ": " + cause.getMessage()
+                            + ". This port is for TernMQ's and RocketMQ's remoting clients; is the client configured with the right one?");
         } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
             warnings.warn("TLS", "Closed connection from " + channel.remoteAddress() + ": " + handshake.getMessage());
         } else if (cause instanceof IOException) {

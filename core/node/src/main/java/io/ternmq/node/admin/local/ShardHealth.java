@@ -28,7 +28,7 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
     @Nullable
     String openAccessWarning() {
         return isRemotelyReachable && !broker.authentication().isRequired()
-                ? "no users: any client that can reach a RocketMQ port has full access; 'tern user create "
+                ? "no users: any client that can reach a RocketMQ or Kafka port has full access; 'tern user create "
                         + "admin --role admin --save admin.credentials' enables authentication"
                 : null;
     }
