@@ -20,6 +20,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Built before us. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-server</artifactId>

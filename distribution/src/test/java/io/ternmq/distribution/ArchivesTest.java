@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.fixtures.ManualSection;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,6 +136,24 @@ class ArchivesTest {
         assertThat(home.resolve("cds"))
                 .isDirectoryContaining(file ->
                         file.toString().endsWith(".jsa") && file.toFile().length() > 0);
+    }
+
+    @Test
+    void deployExamplePrintsTheDocumentedOutput(@TempDir Path directory) throws IOException {
+        ManualSection example = ManualSection.read("docs/deploy.md", "Example");
+        List<String> terminals = example.all("bash");
+        Path target = Files.createDirectories(directory.resolve("distribution/target"));
+        Path archive = Packages.file(".tar.gz").toAbsolutePath();
+        Files.createSymbolicLink(target.resolve(archive.getFileName()), archive);
+        Map<String, String> variables = new HashMap<>(Map.of("TERN_CACHE", "/dev/null")); // saves some seconds
+
+        String first = terminals.get(0).strip() + " --port 0";
+        try (Program server = Program.start(directory, variables, List.of("sh", "-ec", first))) {
+            variables.put("TERN_CONNECT", server.awaitServer());
+            Program second = Program.start(directory, variables, List.of("sh", "-ec", terminals.get(1)));
+
+            assertThat(second.succeeds()).containsPattern(example.outputPattern());
+        }
     }
 
     @Test

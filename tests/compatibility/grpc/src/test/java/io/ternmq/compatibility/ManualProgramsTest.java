@@ -2,6 +2,8 @@ package io.ternmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.ManualSection;
+import io.ternmq.fixtures.ManualSection.Block;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -31,15 +32,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Execution(ExecutionMode.SAME_THREAD)
 class ManualProgramsTest {
     private static final Path ROOT = Path.of("..", "..", "..");
-    private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
 
     private static ServerProcess server;
 
     @TempDir
     private Path directory;
-
-    private record Block(String language, String code) {}
 
     @BeforeAll
     static void startServer() {
@@ -60,6 +58,7 @@ class ManualProgramsTest {
         "docs/messages.md, Example",
         "docs/lanes.md, Example",
         "docs/schedules.md, Example",
+        "docs/api.md, Example",
         "docs/client.md, Example",
         "docs/command-line.md, Example",
         "docs/backup.md, Example",
@@ -72,9 +71,9 @@ class ManualProgramsTest {
         "docs/http.md, Example"
     })
     void exampleRunsAndPrintsTheDocumentedOutput(String page, String heading) throws Exception {
-        List<Block> blocks = section(page, heading);
-        List<String> expected = code(blocks, "text").lines().toList();
-        List<Block> programs = blocks.stream()
+        ManualSection section = ManualSection.read(page, heading);
+        List<String> expected = section.output();
+        List<Block> programs = section.blocks().stream()
                 .filter(block -> !block.language().equals("text"))
                 .toList();
         assertThat(expected).isNotEmpty();
@@ -93,34 +92,17 @@ class ManualProgramsTest {
 
     @Test
     void chinesePagesHaveTheSameExamples() throws IOException {
-        assertThat(section("README.zh-CN.md", "第一个程序")).isEqualTo(section("README.md", "A first program"));
-        assertThat(section("docs/concepts.zh-CN.md", "示例")).isEqualTo(section("docs/concepts.md", "Example"));
+        assertThat(ManualSection.read("README.zh-CN.md", "第一个程序"))
+                .isEqualTo(ManualSection.read("README.md", "A first program"));
+        assertThat(ManualSection.read("docs/concepts.zh-CN.md", "示例"))
+                .isEqualTo(ManualSection.read("docs/concepts.md", "Example"));
     }
 
     /** {@code DevicesTest} runs that file. */
     @Test
     void goExampleMatchesItsSourceFile() throws IOException {
         assertThat(Files.readString(ROOT.resolve("examples/go/orders.go")))
-                .endsWith(code(section("docs/mqtt.md", "In Go"), "go"));
-    }
-
-    /** Returns the code blocks between this heading and the next. */
-    private static List<Block> section(String page, String heading) throws IOException {
-        Matcher section = Pattern.compile("(?ms)^##+ " + Pattern.quote(heading) + "\\n(.*?)^##+ ")
-                .matcher(Files.readString(ROOT.resolve(page)));
-        assertThat(section.find()).as("%s has the section %s", page, heading).isTrue();
-        return BLOCK.matcher(section.group(1))
-                .results()
-                .map(block -> new Block(block.group(1), block.group(2)))
-                .toList();
-    }
-
-    private static String code(List<Block> blocks, String language) {
-        return blocks.stream()
-                .filter(block -> block.language().equals(language))
-                .findFirst()
-                .orElseThrow()
-                .code();
+                .endsWith(ManualSection.read("docs/mqtt.md", "In Go").first("go"));
     }
 
     private ProcessBuilder process(Block block) throws IOException, InterruptedException {

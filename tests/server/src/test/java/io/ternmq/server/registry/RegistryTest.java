@@ -19,6 +19,7 @@ import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.TernServer;
+import io.ternmq.server.cli.DocumentedExample;
 import io.ternmq.server.registry.RegistryFixture.Kind;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
@@ -103,6 +104,12 @@ class RegistryTest {
                     .start();
             try (ServerFixture old = server(registry, "old")) {
                 sendUntilReceived(mq, "first", received);
+                if (kind == Kind.CONSUL) {
+                    DocumentedExample.run(
+                            "docs/registry.md",
+                            old.address(),
+                            Map.of("consul://localhost:8500/ternmq", registry.address("shop")));
+                }
                 registry.kill();
                 sendUntilReceived(mq, "without a registry", received);
                 registry.startEmpty();

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles the manual's Java blocks. Those of the README and the recipes are part of the module {@code examples}, and
- * {@code ManualProgramsTest} runs the complete programs, which start with their imports.
+ * {@code GuidesTest} checks those of the stacks. Other tests run the complete programs, which start with their package or
+ * imports.
  */
 class ManualExamplesTest {
 
@@ -80,12 +81,13 @@ class ManualExamplesTest {
     private static List<String> members() throws IOException {
         List<String> members = new ArrayList<>();
         try (Stream<Path> files = Files.list(DOCS)) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.endsWith("recipes.md"))
+            for (Path page : files.filter(file -> file.toString().endsWith(".md"))
+                    .filter(file -> !file.endsWith("recipes.md") && !file.endsWith("stacks.md"))
                     .toList()) {
                 Matcher block = JAVA.matcher(Files.readString(page));
                 while (block.find()) {
                     String code = block.group(1).replace("{ … }", "{}");
-                    if (code.startsWith("import ")) {
+                    if (code.startsWith("import ") || code.startsWith("package ")) {
                         continue;
                     }
                     members.add(code.startsWith("@") ? code : "void block" + members.size() + "() {\n" + code + "}\n");
