@@ -8,6 +8,7 @@ import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.ServerFixture;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class ManualCommandsTest {
     @Test
     void alertsExampleNotifiesTheWebhook() throws Exception {
         var notifications = new AtomicInteger();
-        HttpServer webhook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/alerts", exchange -> {
             exchange.getRequestBody().readAllBytes();
             notifications.incrementAndGet();
