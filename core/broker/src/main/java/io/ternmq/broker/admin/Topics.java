@@ -118,23 +118,23 @@ public final class Topics implements TopicAdmin {
         StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
         return new Page<>(
                 IntStream.range(from, Math.max(from, to))
-                        .mapToObj(partition -> partition(topic, partition, times))
+                        .mapToObj(queueId -> partition(topic, queueId, times))
                         .toList(),
                 to < topic.queueCount() ? Integer.toString(to - 1) : null);
     }
 
-    private PartitionView partition(Topic topic, int partition, StoreTimes times) {
+    private PartitionView partition(Topic topic, int queueId, StoreTimes times) {
         QueueIndex queues = shard.queues();
-        int queueNo = topic.queueNo(partition);
+        int queueNo = topic.queueNo(queueId);
         long begin = queues.minOffset(queueNo);
         long end = queues.maxOffset(queueNo);
         return new PartitionView(
-                partition,
+                queueId,
                 begin,
                 end,
                 Math.max(0, end - begin),
-                partition < topic.config().readQueues(),
-                partition < topic.config().writeQueues(),
+                queueId < topic.config().readQueues(),
+                queueId < topic.config().writeQueues(),
                 instant(times.first(queueNo)),
                 instant(times.last(queueNo)),
                 shard.label());
@@ -329,8 +329,8 @@ public final class Topics implements TopicAdmin {
     }
 
     @Override
-    public long purgeBefore(String name, int partition, long offset) {
-        return shard.changeTopic(name, outcome -> Purge.before(name, partition, offset, shard.queues(), outcome));
+    public long purgeBefore(String name, int queueId, long offset) {
+        return shard.changeTopic(name, outcome -> Purge.before(name, queueId, offset, shard.queues(), outcome));
     }
 
     /** Returns the disk usage by category. Requires the reader role. */
@@ -340,9 +340,9 @@ public final class Topics implements TopicAdmin {
         for (Topic topic : shard.catalog().topics()) {
             if (WaitingTopics.contains(topic.name())) {
                 long[] delivered = shard.query(state -> WaitingTopics.delivered(topic, state));
-                timerBytes += bytes(topic, partition -> delivered[partition]);
+                timerBytes += bytes(topic, queueId -> delivered[queueId]);
             } else {
-                all.add(new StorageUse.TopicBytes(topic.name(), purpose(topic.name()), bytes(topic, partition -> 0)));
+                all.add(new StorageUse.TopicBytes(topic.name(), purpose(topic.name()), bytes(topic, queueId -> 0)));
             }
         }
         ShardStats stats = shard.shard().stats();
@@ -363,7 +363,7 @@ public final class Topics implements TopicAdmin {
                 purpose(topic.name()),
                 config.readQueues(),
                 shard.messageCount(topic),
-                bytes(topic, partition -> 0),
+                bytes(topic, queueId -> 0),
                 sent.minute().messagesPerSecond(),
                 sent.hour().messages(),
                 groups.size(),
@@ -384,9 +384,9 @@ public final class Topics implements TopicAdmin {
         QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(1);
         double bytes = 0;
-        for (int partition = 0; partition < topic.queueCount(); partition++) {
-            int queueNo = topic.queueNo(partition);
-            long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(partition));
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(queueId));
             long count = Math.max(0, queues.maxOffset(queueNo) - begin);
             long sampled = 0;
             int samples = (int) Math.min(SAMPLES, count);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record AppendMessages(
         String topic,
-        int partition,
+        int queueId,
         int count,
         byte[] messages,
         @Nullable ProducerSequence sequence) implements ShardRequest<Long> {
@@ -111,7 +111,7 @@ record AppendMessages(
 
         @Override
         public int queueId() {
-            return partition;
+            return queueId;
         }
 
         @Override

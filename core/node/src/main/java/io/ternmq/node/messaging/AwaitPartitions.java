@@ -17,8 +17,8 @@ record AwaitPartitions(String group, List<Fetch.Position> positions, long waitMs
         ConsumeService consume = BrokerServices.of(shard).consume;
         Map<Integer, Long> offsets = new HashMap<>();
         for (Fetch.Position position : positions) {
-            int queueNo = consume.check(client, group, position.topic(), position.partition())
-                    .queueNo(position.partition());
+            int queueNo = consume.check(client, group, position.topic(), position.queueId())
+                    .queueNo(position.queueId());
             offsets.merge(queueNo, position.offset(), Math::min);
         }
         List<AwaitMessages.Unread> queues = offsets.entrySet().stream()

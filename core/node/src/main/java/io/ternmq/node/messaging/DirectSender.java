@@ -84,8 +84,7 @@ public final class DirectSender {
             callback.onUnknown(detail);
             return;
         }
-        Send send =
-                new Send(profile, record.topic(), shard.brokerName(), Send.ANY_PARTITION, List.of(Outgoing.of(record)));
+        Send send = new Send(profile, record.topic(), shard.brokerName(), Send.ANY_QUEUE, List.of(Outgoing.of(record)));
         // report any failure of the retry as an unknown outcome, because the first attempt may have stored the message
         messaging.send(caller, send, Callback.of(callback::onSuccess, failure -> callback.onUnknown(detail)));
     }

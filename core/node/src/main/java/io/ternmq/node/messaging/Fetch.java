@@ -14,8 +14,8 @@ public record Fetch(Profile profile, String group, List<Position> positions, int
     public static final int POSITIONS_MAX = 4_096;
 
     /**
-     * @param partition the partition's number within the shard
+     * @param queueId the partition's number within the shard
      * @param bytesMax the limit for this partition, which its first record may exceed
      */
-    public record Position(int shard, String topic, int partition, long offset, int bytesMax) {}
+    public record Position(int shard, String topic, int queueId, long offset, int bytesMax) {}
 }

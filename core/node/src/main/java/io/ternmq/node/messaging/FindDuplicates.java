@@ -33,10 +33,10 @@ record FindDuplicates(String topic, byte[] ids) implements ShardRequest<FindDupl
     record Duplicates(boolean isContended, int shardCount, HostAddress storeHost, List<OriginalMessage> originals) {}
 
     /** @param index the position of the id in the request */
-    record OriginalMessage(int index, int partition, long offset, long position, long sentMs, long dueMs) {
+    record OriginalMessage(int index, int queueId, long offset, long position, long sentMs, long dueMs) {
 
         DeduplicationEntry toEntry(MessageId id) {
-            return new DeduplicationEntry(id, partition, offset, position, sentMs, dueMs);
+            return new DeduplicationEntry(id, queueId, offset, position, sentMs, dueMs);
         }
     }
 

@@ -10,10 +10,10 @@ import io.ternmq.protocol.request.Callback;
 /**
  * Finds an offset of one partition.
  *
- * @param partition the partition's number within the shard
+ * @param queueId the partition's number within the shard
  * @param timestampMs applies to {@link Target#TIMESTAMP}
  */
-public record FindOffset(String topic, int partition, Target target, long timestampMs)
+public record FindOffset(String topic, int queueId, Target target, long timestampMs)
         implements ShardRequest<FindOffset.Found> {
 
     /** A timestamp is the one that the producer has given the message. */
@@ -36,14 +36,14 @@ public record FindOffset(String topic, int partition, Target target, long timest
     @Override
     public void execute(LocalShard shard, Client client, Callback<Found> callback) {
         Offsets offsets = BrokerServices.of(shard).consume.offsets();
-        Offsets.Range range = offsets.range(client, topic, partition);
+        Offsets.Range range = offsets.range(client, topic, queueId);
         Callback<TimestampSearches.Match> matched =
                 callback.after(match -> callback.onSuccess(new Found(match.offset(), match.timestampMs())));
         switch (target) {
             case FIRST -> callback.onSuccess(new Found(range.begin(), Messaging.NONE));
             case END -> callback.onSuccess(new Found(range.end(), Messaging.NONE));
-            case TIMESTAMP -> offsets.ofTimestamp(client, topic, partition, timestampMs, matched);
-            case MAX_TIMESTAMP -> offsets.ofMaxTimestamp(client, topic, partition, matched);
+            case TIMESTAMP -> offsets.ofTimestamp(client, topic, queueId, timestampMs, matched);
+            case MAX_TIMESTAMP -> offsets.ofMaxTimestamp(client, topic, queueId, matched);
         }
     }
 

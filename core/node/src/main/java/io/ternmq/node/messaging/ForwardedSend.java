@@ -39,7 +39,7 @@ record ForwardedSend(List<Sent.Receipt> receipts) implements StoredMessages {
 
     @Override
     public int queueId(int i) {
-        return receipts.get(i).partition();
+        return receipts.get(i).queueId();
     }
 
     @Override

@@ -151,7 +151,7 @@ public final class Messaging {
         TopicLayout layout = chooser.layout(request.topic());
         if (layout == null || (chooser.isSharded(request.topic()) && !layout.isUnified())) {
             send(caller, arrivedAt, request, callback);
-        } else { // also to this shard, because only a routed send is redirected when the partition count changes
+        } else { // also to this shard, because only a routed send is redirected when the queueId count changes
             ShardHandle target =
                     chooser.isSharded(request.topic()) ? chooser.byOrderingKey(layout, key) : router.metadata();
             forward(caller, arrivedAt, target, profile, request, callback);
@@ -428,16 +428,16 @@ public final class Messaging {
             ShardRef shard,
             String group,
             String topic,
-            int partition,
+            int queueId,
             long offset,
             Callback<Long> callback) {
-        call(caller, shard, new OffsetRequest.CommitGroupOffset(group, topic, partition, offset), callback);
+        call(caller, shard, new OffsetRequest.CommitGroupOffset(group, topic, queueId, offset), callback);
     }
 
     /** Fetches the group's committed offset, or {@link #NONE} if it has none. */
     public void committed(
-            Caller caller, ShardRef shard, String group, String topic, int partition, Callback<Long> callback) {
-        call(caller, shard, new OffsetRequest.FetchGroupOffset(group, topic, partition), callback);
+            Caller caller, ShardRef shard, String group, String topic, int queueId, Callback<Long> callback) {
+        call(caller, shard, new OffsetRequest.FetchGroupOffset(group, topic, queueId), callback);
     }
 
     private static <R> void call(Caller caller, ShardRef shard, ShardRequest<R> request, Callback<R> callback) {
@@ -448,18 +448,18 @@ public final class Messaging {
         }
     }
 
-    public long firstOffset(Caller caller, LocalShard shard, String topic, int partition) {
+    public long firstOffset(Caller caller, LocalShard shard, String topic, int queueId) {
         return consume(shard)
                 .offsets()
-                .range(shard.client(caller), topic, partition)
+                .range(shard.client(caller), topic, queueId)
                 .begin();
     }
 
     /** Returns the offset that the partition's next message will get. */
-    public long endOffset(Caller caller, LocalShard shard, String topic, int partition) {
+    public long endOffset(Caller caller, LocalShard shard, String topic, int queueId) {
         return consume(shard)
                 .offsets()
-                .range(shard.client(caller), topic, partition)
+                .range(shard.client(caller), topic, queueId)
                 .end();
     }
 
@@ -470,34 +470,34 @@ public final class Messaging {
 
     /** Finds the first message stored at or after a time. */
     public void offsetAt(
-            Caller caller, LocalShard shard, String topic, int partition, long timeMs, Callback<Long> callback) {
-        consume(shard).offsets().ofTime(shard.client(caller), topic, partition, timeMs, callback);
+            Caller caller, LocalShard shard, String topic, int queueId, long timeMs, Callback<Long> callback) {
+        consume(shard).offsets().ofTime(shard.client(caller), topic, queueId, timeMs, callback);
     }
 
     /** Finds the store time of the partition's first message, or {@link #NONE}. */
-    public void firstStoreTime(Caller caller, LocalShard shard, String topic, int partition, Callback<Long> callback) {
-        consume(shard).offsets().oldestMs(shard.client(caller), topic, partition, callback);
+    public void firstStoreTime(Caller caller, LocalShard shard, String topic, int queueId, Callback<Long> callback) {
+        consume(shard).offsets().oldestMs(shard.client(caller), topic, queueId, callback);
     }
 
     /**
      * Returns whether the partition's first message is recent. If so, a group without an offset starts at that message,
      * regardless of the start position that the client requests.
      */
-    public boolean isFirstMessageRecent(LocalShard shard, String topic, int partition) {
-        return consume(shard).offsets().isFirstMessageRecent(topic, partition);
+    public boolean isFirstMessageRecent(LocalShard shard, String topic, int queueId) {
+        return consume(shard).offsets().isFirstMessageRecent(topic, queueId);
     }
 
     /**
      * Throws unless both the caller and the group may consume the partition. The partition may be
-     * {@link Receive#ANY_PARTITION}.
+     * {@link Receive#ANY_QUEUE}.
      */
-    public void check(Caller caller, LocalShard shard, String group, String topic, int partition) {
-        Topic unused = consume(shard).check(shard.client(caller), group, topic, partition);
+    public void check(Caller caller, LocalShard shard, String group, String topic, int queueId) {
+        Topic unused = consume(shard).check(shard.client(caller), group, topic, queueId);
     }
 
     /** Throws unless the partition exists and its topic is readable. */
-    public void checkReadable(LocalShard shard, String topic, int partition) {
-        Topic unused = BrokerServices.of(shard).rules.queue(topic, partition);
+    public void checkReadable(LocalShard shard, String topic, int queueId) {
+        Topic unused = BrokerServices.of(shard).rules.queue(topic, queueId);
     }
 
     /** Throws unless the caller may be a member of the group and the group may consume. */

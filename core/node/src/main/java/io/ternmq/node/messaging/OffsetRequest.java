@@ -9,7 +9,7 @@ import io.ternmq.shard.record.CommittedOffset;
 /** The requests for a group's offset in one partition. The result is that offset. */
 sealed interface OffsetRequest {
     /** Not idempotent: a repeat could overwrite a later commit that another node has forwarded. */
-    record CommitGroupOffset(String group, String topic, int partition, long offset)
+    record CommitGroupOffset(String group, String topic, int queueId, long offset)
             implements OffsetRequest, ShardRequest<Long> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Long> callback) {
@@ -18,15 +18,15 @@ sealed interface OffsetRequest {
                     .offsets()
                     .commit(
                             client,
-                            new CommittedOffset(group, topic, partition, offset),
+                            new CommittedOffset(group, topic, queueId, offset),
                             callback.after(done -> callback.onSuccess(offset)));
         }
     }
 
-    record FetchGroupOffset(String group, String topic, int partition) implements OffsetRequest, ShardRequest<Long> {
+    record FetchGroupOffset(String group, String topic, int queueId) implements OffsetRequest, ShardRequest<Long> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Long> callback) {
-            BrokerServices.of(shard).consume.offsets().committed(client, group, topic, partition, callback);
+            BrokerServices.of(shard).consume.offsets().committed(client, group, topic, queueId, callback);
         }
 
         @Override

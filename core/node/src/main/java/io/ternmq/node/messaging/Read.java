@@ -11,7 +11,7 @@ public final class Read {
     private final Profile profile;
     private final String group;
     private final TopicSubscription subscription;
-    private final int partition;
+    private final int queueId;
     private final long offset;
     private int count = 1;
     private int bytes;
@@ -19,11 +19,11 @@ public final class Read {
     private long committed = OffsetReadRequest.NOTHING_COMMITTED;
 
     /** Creates a read of one message that does not wait. */
-    public Read(Profile profile, String group, TopicSubscription subscription, int partition, long offset) {
+    public Read(Profile profile, String group, TopicSubscription subscription, int queueId, long offset) {
         this.profile = profile;
         this.group = group;
         this.subscription = subscription;
-        this.partition = partition;
+        this.queueId = queueId;
         this.offset = offset;
         this.bytes = profile.readBytesMax;
     }
@@ -54,7 +54,7 @@ public final class Read {
         return new OffsetReadRequest(
                 group,
                 subscription.topic(),
-                partition,
+                queueId,
                 subscription,
                 profile.tags == Profile.Tags.EXACT,
                 offset,

@@ -73,7 +73,7 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
 
         private Fetched.Part withRangeOnly(Fetch.Position position) {
             try {
-                Offsets.Range range = consume.offsets().range(client, position.topic(), position.partition());
+                Offsets.Range range = consume.offsets().range(client, position.topic(), position.queueId());
                 var result = new OffsetReadResult(
                         OffsetReadResult.Kind.NOTHING, position.offset(), range.begin(), range.end());
                 return new Fetched.Part(result, Fetched.NO_RECORDS, null, "");
@@ -85,7 +85,7 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
         private void read(Fetch.Position position) {
             var all = TopicSubscription.parse(
                     position.topic(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
-            Read read = new Read(profile, group, all, position.partition(), position.offset())
+            Read read = new Read(profile, group, all, position.queueId(), position.offset())
                     .count(Integer.MAX_VALUE)
                     .bytes((int) Math.min(position.bytesMax(), bytesMax - partsBytes));
             consume.read(client, read.toRequest(), this);

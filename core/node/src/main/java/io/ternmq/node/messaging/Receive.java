@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * remaining options. Do not modify an instance after passing it to a receive method.
  */
 public final class Receive {
-    public static final int ANY_PARTITION = LeaseRequest.ANY_QUEUE;
+    public static final int ANY_QUEUE = LeaseRequest.ANY_QUEUE;
     public static final long LEASE_MS_DEFAULT = 60_000;
     public static final long LEASE_MS_MAX = 12 * 3_600_000L;
     public static final int LANE_CHARS_MAX = LaneMember.LANE_CHARS_MAX;
@@ -43,7 +43,7 @@ public final class Receive {
     private long leaseMs = LEASE_MS_DEFAULT;
 
     // options of a receive from one local shard
-    private int partition = ANY_PARTITION;
+    private int queueId = ANY_QUEUE;
     private int bytesMax;
     private boolean ordered;
     private int perKeyMax;
@@ -98,8 +98,8 @@ public final class Receive {
         return this;
     }
 
-    public Receive partition(int id) {
-        partition = id;
+    public Receive queueId(int id) {
+        queueId = id;
         return this;
     }
 
@@ -216,7 +216,7 @@ public final class Receive {
         return new LeaseRequest(
                 group,
                 topic(),
-                partition,
+                queueId,
                 subscription,
                 profile.tags == Profile.Tags.EXACT,
                 profile.order == Profile.Order.GROUP ? isGroupOrdered : ordered,

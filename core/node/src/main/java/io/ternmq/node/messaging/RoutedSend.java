@@ -53,9 +53,9 @@ final class RoutedSend implements Callback<Sent> {
         String orderingKey = send.property(PropertyNames.SHARDING_KEY);
         if (broker != null) {
             storeIn(chooser.named(broker, send.topic()));
-        } else if (send.partition() == Send.ANY_PARTITION && orderingKey != null) {
+        } else if (send.queueId() == Send.ANY_QUEUE && orderingKey != null) {
             storeInOrder(orderingKey);
-        } else if (send.partition() != Send.ANY_PARTITION || !chooser.isSharded(send.topic())) {
+        } else if (send.queueId() != Send.ANY_QUEUE || !chooser.isSharded(send.topic())) {
             storeIn(router.metadata());
         } else if (clientsId != null || mayBeCompacted()) {
             storeByKey(layout -> withoutOrderingKey(layout, clientsId));

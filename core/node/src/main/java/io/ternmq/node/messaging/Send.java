@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.admin.WireName;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.UniqueKeys;
 import io.ternmq.protocol.send.ProduceRequest;
@@ -11,15 +12,20 @@ import org.jspecify.annotations.Nullable;
  * Messages to be stored atomically in one partition. The first message determines the partition.
  *
  * @param broker the shard's broker name; null for any
- * @param partition a partition of the named shard, or of the metadata shard if no shard is named; or
- *     {@link #ANY_PARTITION}
+ * @param queueId a partition of the named shard, or of the metadata shard if no shard is named; or
+ *     {@link #ANY_QUEUE}
  * @param messages at least one
  */
-public record Send(Profile profile, String topic, @Nullable String broker, int partition, List<Outgoing> messages) {
-    public static final int ANY_PARTITION = ProduceRequest.ANY_QUEUE;
+public record Send(
+        Profile profile,
+        String topic,
+        @Nullable String broker,
+        @WireName("partition") int queueId,
+        List<Outgoing> messages) {
+    public static final int ANY_QUEUE = ProduceRequest.ANY_QUEUE;
 
     public static Send of(Profile profile, String topic, List<Outgoing> messages) {
-        return new Send(profile, topic, null, ANY_PARTITION, messages);
+        return new Send(profile, topic, null, ANY_QUEUE, messages);
     }
 
     @Nullable
@@ -36,6 +42,6 @@ public record Send(Profile profile, String topic, @Nullable String broker, int p
         List<Outgoing> named = IntStream.range(0, messages.size())
                 .mapToObj(i -> messages.get(i).withIdIfAbsent(UniqueKeys.of(prefix, i)))
                 .toList();
-        return new Send(profile, topic, broker, partition, named);
+        return new Send(profile, topic, broker, queueId, named);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.admin.WireName;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.OtherBroker;
@@ -21,13 +22,13 @@ public record Sent(String broker, List<Receipt> receipts) {
      */
     public record Receipt(
             String id,
-            int partition,
+            @WireName("partition") int queueId,
             long offset,
             @Nullable String recallHandle,
             @Nullable String otherBroker) {
 
-        public Receipt(String id, int partition, long offset, @Nullable String recallHandle) {
-            this(id, partition, offset, recallHandle, null);
+        public Receipt(String id, int queueId, long offset, @Nullable String recallHandle) {
+            this(id, queueId, offset, recallHandle, null);
         }
     }
 

@@ -21,8 +21,7 @@ record SettleLeases(LeaseId lease, List<LeasedRange> ranges, Settlement settleme
                 offsets[next++] = range.first() + i;
             }
         }
-        LeaseHandle handle =
-                LeaseHandle.of(lease.group(), lease.topic(), lease.partition(), lease.popTimeMs(), offsets);
+        LeaseHandle handle = LeaseHandle.of(lease.group(), lease.topic(), lease.queueId(), lease.popTimeMs(), offsets);
         BrokerServices.of(shard).consume.settlements().settle(client, handle, settlement, callback);
     }
 

@@ -41,12 +41,12 @@ record StoreMessages(Send send, boolean mayCreate, int routeSize) implements Sha
 
         @Override
         public int queueId() {
-            return send.partition();
+            return send.queueId();
         }
 
         @Override
         public boolean requiresQueue() {
-            return send.partition() != Send.ANY_PARTITION;
+            return send.queueId() != Send.ANY_QUEUE;
         }
 
         @Override

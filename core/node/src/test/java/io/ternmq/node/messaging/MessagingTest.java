@@ -46,7 +46,7 @@ final class MessagingTest {
                 Profile.HTTP,
                 "orders",
                 MessagingFixture.brokerName(shard),
-                Send.ANY_PARTITION,
+                Send.ANY_QUEUE,
                 send(body, properties).messages());
     }
 
@@ -141,7 +141,7 @@ final class MessagingTest {
         awaitWatches(node, topic, 10);
         List<Outgoing> messages = send("m", Map.of()).messages();
         long startNanos = System.nanoTime();
-        start(node, new Send(Profile.HTTP, topic, MessagingFixture.brokerName(shard), Send.ANY_PARTITION, messages))
+        start(node, new Send(Profile.HTTP, topic, MessagingFixture.brokerName(shard), Send.ANY_QUEUE, messages))
                 .join();
         assertThat(bodies(received.join())).containsExactly("m");
         return (System.nanoTime() - startNanos) / 1_000_000;

@@ -28,7 +28,7 @@ public final class DeduplicationTable {
      */
     private static final int HEAP_BYTES_PER_ID = 1_024;
 
-    private final List<Map<String, Window>> partitions = Partitions.maps();
+    private final List<Map<String, Window>> buckets = StateBuckets.maps();
     private int count;
 
     private static final class Slice {
@@ -53,7 +53,7 @@ public final class DeduplicationTable {
 
     /** Returns the first message with the id sent since the given time, or null. */
     public @Nullable DeduplicationEntry get(String topic, MessageId id, long sinceMs) {
-        Window window = partition(topic).get(topic);
+        Window window = bucket(topic).get(topic);
         if (window != null) {
             for (Slice slice : window.slices) {
                 DeduplicationEntry first = slice.sends.get(id.hash());
@@ -77,7 +77,7 @@ public final class DeduplicationTable {
      * @param windowMs returns a topic's deduplication window
      */
     public void expire(ToLongFunction<String> windowMs, long nowMs) {
-        for (Map<String, Window> windows : partitions) {
+        for (Map<String, Window> windows : buckets) {
             windows.forEach((topic, window) -> expire(window, nowMs - windowMs.applyAsLong(topic)));
             windows.values().removeIf(window -> window.slices.isEmpty());
         }
@@ -90,7 +90,7 @@ public final class DeduplicationTable {
     }
 
     void add(String topic, DeduplicationEntry first, long windowMs) {
-        Window window = partition(topic).computeIfAbsent(topic, name -> new Window());
+        Window window = bucket(topic).computeIfAbsent(topic, name -> new Window());
         expire(window, first.sentMs() - windowMs);
         Slice last = window.slices.peekLast();
         if (last == null || first.sentMs() - last.beginMs > windowMs / SLICES) {
@@ -102,7 +102,7 @@ public final class DeduplicationTable {
     }
 
     void remove(String topic, MessageId id) {
-        Window window = partition(topic).get(topic);
+        Window window = bucket(topic).get(topic);
         if (window != null) {
             for (Slice slice : window.slices) {
                 count -= slice.sends.remove(id.hash()) == null ? 0 : 1;
@@ -111,14 +111,14 @@ public final class DeduplicationTable {
     }
 
     void remove(String topic) {
-        Window window = partition(topic).remove(topic);
+        Window window = bucket(topic).remove(topic);
         if (window != null) {
             expire(window, Long.MAX_VALUE);
         }
     }
 
-    void write(int partition, RecordOutput out) {
-        Map<String, Window> windows = partitions.get(partition);
+    void write(int bucket, RecordOutput out) {
+        Map<String, Window> windows = buckets.get(bucket);
         out.intValue(windows.size());
         windows.forEach((topic, window) -> {
             int ids =
@@ -139,7 +139,7 @@ public final class DeduplicationTable {
         }
     }
 
-    private Map<String, Window> partition(String topic) {
-        return partitions.get(Partitions.of(topic));
+    private Map<String, Window> bucket(String topic) {
+        return buckets.get(StateBuckets.of(topic));
     }
 }

@@ -12,17 +12,17 @@ import java.util.stream.IntStream;
 public final class FirstOffsets {
     private static final long[] NONE = new long[0];
 
-    private final List<Map<String, long[]>> partitions = Partitions.maps();
+    private final List<Map<String, long[]>> buckets = StateBuckets.maps();
     private long heapBytes;
 
     /** Passes each topic with its first offsets by queue id, which the action must not change. */
     public void forEach(BiConsumer<String, long[]> action) {
-        partitions.forEach(topics -> topics.forEach(action));
+        buckets.forEach(topics -> topics.forEach(action));
     }
 
     /** Returns 0 if the queue was never trimmed. Unlike the log's index, this includes uncommitted trims. */
     public long get(String topic, int queueId) {
-        long[] offsets = partitions.get(Partitions.of(topic)).getOrDefault(topic, NONE);
+        long[] offsets = buckets.get(StateBuckets.of(topic)).getOrDefault(topic, NONE);
         return queueId < offsets.length ? offsets[queueId] : 0;
     }
 
@@ -31,18 +31,18 @@ public final class FirstOffsets {
     }
 
     void apply(QueuesTrimmed trimmed) {
-        long[] known = partitions.get(Partitions.of(trimmed.topic())).getOrDefault(trimmed.topic(), NONE);
+        long[] known = buckets.get(StateBuckets.of(trimmed.topic())).getOrDefault(trimmed.topic(), NONE);
         int count =
                 trimmed.queues().stream().mapToInt(queue -> queue.queueId() + 1).reduce(known.length, Math::max);
         long[] offsets = Arrays.copyOf(known, count);
         trimmed.queues().forEach(queue -> offsets[queue.queueId()] = queue.offset());
         remove(trimmed.topic());
-        partitions.get(Partitions.of(trimmed.topic())).put(trimmed.topic(), offsets);
+        buckets.get(StateBuckets.of(trimmed.topic())).put(trimmed.topic(), offsets);
         heapBytes += heapBytes(trimmed.topic(), offsets);
     }
 
     void remove(String topic) {
-        long[] offsets = partitions.get(Partitions.of(topic)).remove(topic);
+        long[] offsets = buckets.get(StateBuckets.of(topic)).remove(topic);
         heapBytes -= offsets == null ? 0 : heapBytes(topic, offsets);
     }
 
@@ -55,12 +55,11 @@ public final class FirstOffsets {
     }
 
     /**
-     * Writes one state partition's first offsets. If it has none, nothing is written, so that the checkpoint keeps the
+     * Writes one state bucket's first offsets. If it has none, nothing is written, so that the checkpoint keeps the
      * format of older versions.
      */
-    void write(int partition, RecordOutput out) {
-        partitions
-                .get(partition)
+    void write(int bucket, RecordOutput out) {
+        buckets.get(bucket)
                 .forEach((topic, offsets) -> new QueuesTrimmed(
                                 topic,
                                 IntStream.range(0, offsets.length)

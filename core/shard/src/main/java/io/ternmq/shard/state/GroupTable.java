@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The consumer groups' configurations. Shard thread only. */
 public final class GroupTable {
-    private final List<Map<String, GroupConfig>> partitions = Partitions.maps();
+    private final List<Map<String, GroupConfig>> buckets = StateBuckets.maps();
     private long heapBytes;
 
     public @Nullable GroupConfig get(String name) {
-        return partition(name).get(name);
+        return bucket(name).get(name);
     }
 
     /** Returns the record to append, or empty if nothing would change. */
@@ -36,17 +36,16 @@ public final class GroupTable {
 
     void apply(GroupPut put) {
         GroupConfig config = put.config();
-        heapBytes +=
-                HeapBytes.of(config) - HeapBytes.of(partition(config.name()).put(config.name(), config));
+        heapBytes += HeapBytes.of(config) - HeapBytes.of(bucket(config.name()).put(config.name(), config));
     }
 
     void apply(GroupDeleted deleted) {
-        heapBytes -= HeapBytes.of(partition(deleted.group()).remove(deleted.group()));
+        heapBytes -= HeapBytes.of(bucket(deleted.group()).remove(deleted.group()));
     }
 
-    void write(int partition, RecordOutput out) {
-        out.intValue(partitions.get(partition).size());
-        partitions.get(partition).values().forEach(config -> new GroupPut(config).encode(out));
+    void write(int bucket, RecordOutput out) {
+        out.intValue(buckets.get(bucket).size());
+        buckets.get(bucket).values().forEach(config -> new GroupPut(config).encode(out));
     }
 
     void restore(RecordInput in) {
@@ -57,10 +56,10 @@ public final class GroupTable {
     }
 
     void forEach(Consumer<GroupConfig> action) {
-        partitions.forEach(groups -> groups.values().forEach(action));
+        buckets.forEach(groups -> groups.values().forEach(action));
     }
 
-    private Map<String, GroupConfig> partition(String name) {
-        return partitions.get(Partitions.of(name));
+    private Map<String, GroupConfig> bucket(String name) {
+        return buckets.get(StateBuckets.of(name));
     }
 }

@@ -29,12 +29,11 @@ public final class HalfMessages {
 
     private static final int INTERNED_GROUPS_MAX = 4_096;
 
-    private final List<Long2ObjectHashMap<HalfMessage>> partitions = Stream.generate(
-                    Long2ObjectHashMap<HalfMessage>::new)
-            .limit(Partitions.COUNT)
+    private final List<Long2ObjectHashMap<HalfMessage>> buckets = Stream.generate(Long2ObjectHashMap<HalfMessage>::new)
+            .limit(StateBuckets.COUNT)
             .toList();
     private final List<RecentTransactionOutcomes> decided = Stream.generate(RecentTransactionOutcomes::new)
-            .limit(Partitions.COUNT)
+            .limit(StateBuckets.COUNT)
             .toList();
     private final TreeSet<HalfMessage> byNextCheck =
             new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
@@ -42,15 +41,15 @@ public final class HalfMessages {
     private final Map<String, String> groups = new HashMap<>();
 
     public @Nullable HalfMessage get(long id) {
-        return partition(id).get(id);
+        return bucket(id).get(id);
     }
 
     /**
      * Returns a transaction's outcome. Returns null if the transaction is pending, if it never existed, or if
-     * {@link RecentTransactionOutcomes#COUNT_MAX} other transactions in the same state partition have ended after it.
+     * {@link RecentTransactionOutcomes#COUNT_MAX} other transactions in the same state bucket have ended after it.
      */
     public HalfDecided.@Nullable Fate outcome(long id) {
-        return decided.get(Partitions.of(id)).get(id);
+        return decided.get(StateBuckets.of(id)).get(id);
     }
 
     public int count() {
@@ -111,23 +110,23 @@ public final class HalfMessages {
             }
         } else if (change instanceof HalfDecided decision && isUnapplied.test(decision.id())) {
             remove(decision.id());
-            decided.get(Partitions.of(decision.id())).add(decision);
+            decided.get(StateBuckets.of(decision.id())).add(decision);
         }
     }
 
-    void write(int partition, RecordOutput out) {
-        out.intValue(partitions.get(partition).size());
-        partitions.get(partition).values().forEach(half -> new HalfPrepared(half).encode(out));
-        decided.get(partition).write(out);
+    void write(int bucket, RecordOutput out) {
+        out.intValue(buckets.get(bucket).size());
+        buckets.get(bucket).values().forEach(half -> new HalfPrepared(half).encode(out));
+        decided.get(bucket).write(out);
     }
 
-    void restore(int partition, RecordInput in) {
+    void restore(int bucket, RecordInput in) {
         int count = in.count(1);
         for (int i = 0; i < count; i++) {
             put(withSharedName(HalfPrepared.decode(in).message()));
         }
         if (!in.isAtEnd()) { // version 0.1 checkpoints end here
-            decided.get(partition).restore(in);
+            decided.get(bucket).restore(in);
         }
     }
 
@@ -139,7 +138,7 @@ public final class HalfMessages {
     }
 
     private void put(HalfMessage half) {
-        HalfMessage old = partition(half.id()).put(half.id(), half);
+        HalfMessage old = bucket(half.id()).put(half.id(), half);
         if (old != null) {
             byNextCheck.remove(old);
         }
@@ -147,7 +146,7 @@ public final class HalfMessages {
     }
 
     private void remove(long id) {
-        HalfMessage old = partition(id).remove(id);
+        HalfMessage old = bucket(id).remove(id);
         if (old != null) {
             byNextCheck.remove(old);
         }
@@ -163,7 +162,7 @@ public final class HalfMessages {
                 : new HalfMessage(half.id(), half.offset(), half.position(), known, half.checks(), half.nextCheckMs());
     }
 
-    private Long2ObjectHashMap<HalfMessage> partition(long id) {
-        return partitions.get(Partitions.of(id));
+    private Long2ObjectHashMap<HalfMessage> bucket(long id) {
+        return buckets.get(StateBuckets.of(id));
     }
 }

@@ -53,10 +53,10 @@ public final class LeaseTable {
         }
     }
 
-    private final List<Map<String, Map<Queue, Row>>> partitions = Partitions.maps();
+    private final List<Map<String, Map<Queue, Row>>> buckets = StateBuckets.maps();
 
     public void forEach(Consumer<QueueLeaseState> action) {
-        partitions.forEach(groups -> forEach(groups, action));
+        buckets.forEach(groups -> forEach(groups, action));
     }
 
     private static void forEach(Map<String, Map<Queue, Row>> groups, Consumer<QueueLeaseState> action) {
@@ -65,7 +65,7 @@ public final class LeaseTable {
 
     public long inFlightCount() {
         long count = 0;
-        for (Map<String, Map<Queue, Row>> groups : partitions) {
+        for (Map<String, Map<Queue, Row>> groups : buckets) {
             for (Map<Queue, Row> queues : groups.values()) {
                 for (Row row : queues.values()) {
                     count += row.open.size();
@@ -82,7 +82,7 @@ public final class LeaseTable {
     public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
         QueueLeaseState largest = null;
         int mostCount = 0;
-        for (Map<String, Map<Queue, Row>> groups : partitions) {
+        for (Map<String, Map<Queue, Row>> groups : buckets) {
             for (Map.Entry<String, Map<Queue, Row>> group : groups.entrySet()) {
                 if (!ofGroup.test(group.getKey())) {
                     continue;
@@ -132,25 +132,25 @@ public final class LeaseTable {
     }
 
     void apply(GroupDeleted deleted) {
-        partitions.get(Partitions.of(deleted.group())).remove(deleted.group());
+        buckets.get(StateBuckets.of(deleted.group())).remove(deleted.group());
     }
 
     void apply(OffsetsDeleted deleted) {
         if (deleted.topic().isEmpty()) {
-            partitions.get(Partitions.of(deleted.group())).remove(deleted.group());
+            buckets.get(StateBuckets.of(deleted.group())).remove(deleted.group());
         } else {
             ofGroup(deleted.group()).keySet().removeIf(queue -> queue.topic.equals(deleted.topic()));
         }
     }
 
-    void removeTopic(int partition, String topic) {
-        Map<String, Map<Queue, Row>> groups = partitions.get(partition);
+    void removeTopic(int bucket, String topic) {
+        Map<String, Map<Queue, Row>> groups = buckets.get(bucket);
         groups.values().forEach(queues -> queues.keySet().removeIf(queue -> queue.topic.equals(topic)));
         groups.values().removeIf(Map::isEmpty);
     }
 
-    void write(int partition, RecordOutput out) {
-        Map<String, Map<Queue, Row>> groups = partitions.get(partition);
+    void write(int bucket, RecordOutput out) {
+        Map<String, Map<Queue, Row>> groups = buckets.get(bucket);
         out.intValue(groups.values().stream().mapToInt(Map::size).sum());
         forEach(groups, state -> new LeasesNoted(state).encode(out));
     }
@@ -163,8 +163,7 @@ public final class LeaseTable {
     }
 
     private void change(QueueLeaseState of, Consumer<Row> change) {
-        Row row = partitions
-                .get(Partitions.of(of.group()))
+        Row row = buckets.get(StateBuckets.of(of.group()))
                 .computeIfAbsent(of.group(), group -> new HashMap<>())
                 .computeIfAbsent(queue(of), queue -> new Row());
         change.accept(row);
@@ -180,11 +179,11 @@ public final class LeaseTable {
     private void remove(String group, Queue queue) {
         Map<Queue, Row> queues = ofGroup(group);
         if (queues.remove(queue) != null && queues.isEmpty()) {
-            partitions.get(Partitions.of(group)).remove(group);
+            buckets.get(StateBuckets.of(group)).remove(group);
         }
     }
 
     private Map<Queue, Row> ofGroup(String group) {
-        return partitions.get(Partitions.of(group)).getOrDefault(group, new HashMap<>());
+        return buckets.get(StateBuckets.of(group)).getOrDefault(group, new HashMap<>());
     }
 }

@@ -76,7 +76,7 @@ public final class PendingProgress {
         } while (next < Progress.PARTS && all.size() < GROUPS_PER_PAGE);
         int end = next;
         pending.forEach((key, offset) -> {
-            int partOfGroup = Partitions.of(key.group);
+            int partOfGroup = StateBuckets.of(key.group);
             if (partOfGroup >= part && partOfGroup < end) {
                 Map<String, long[]> topics = all.computeIfAbsent(key.group, name -> new HashMap<>());
                 long[] known = topics.getOrDefault(key.topic, new long[0]);

@@ -21,9 +21,8 @@ public final class ProducerTable {
     static final int CHECKPOINT_MARKER = -1;
 
     /** In each map, the producer that has been idle the longest comes first. */
-    private final List<Map<Key, ProducerState>> partitions = Stream.<Map<Key, ProducerState>>generate(
-                    LinkedHashMap::new)
-            .limit(Partitions.COUNT)
+    private final List<Map<Key, ProducerState>> buckets = Stream.<Map<Key, ProducerState>>generate(LinkedHashMap::new)
+            .limit(StateBuckets.COUNT)
             .toList();
 
     private long heapBytes;
@@ -39,7 +38,7 @@ public final class ProducerTable {
     }
 
     public @Nullable ProducerState get(String topic, Key key) {
-        return partitions.get(Partitions.of(topic)).get(key);
+        return buckets.get(StateBuckets.of(topic)).get(key);
     }
 
     public boolean isEmpty() {
@@ -48,7 +47,7 @@ public final class ProducerTable {
 
     /** Returns whether any producer last wrote to a partition before this time. */
     public boolean hasIdle(long beforeMs) {
-        for (Map<Key, ProducerState> producers : partitions) {
+        for (Map<Key, ProducerState> producers : buckets) {
             if (!producers.isEmpty()
                     && producers.values().iterator().next().last().timeMs() < beforeMs) {
                 return true;
@@ -61,17 +60,17 @@ public final class ProducerTable {
         return heapBytes;
     }
 
-    /** @param isUnapplied tests whether a state partition lacks this change */
+    /** @param isUnapplied tests whether a state bucket lacks this change */
     void apply(ProducerChange change, IntPredicate isUnapplied) {
-        if (change instanceof ProducerBatchStored batch && isUnapplied.test(Partitions.of(batch.topic()))) {
+        if (change instanceof ProducerBatchStored batch && isUnapplied.test(StateBuckets.of(batch.topic()))) {
             add(batch);
         } else if (change instanceof ProducersExpired expired) {
-            IntStream.range(0, Partitions.COUNT).filter(isUnapplied).forEach(i -> expire(i, expired.beforeMs()));
+            IntStream.range(0, StateBuckets.COUNT).filter(isUnapplied).forEach(i -> expire(i, expired.beforeMs()));
         }
     }
 
     void add(ProducerBatchStored batch) {
-        Map<Key, ProducerState> producers = partitions.get(Partitions.of(batch.topic()));
+        Map<Key, ProducerState> producers = buckets.get(StateBuckets.of(batch.topic()));
         Key key = new Key(batch.queueNo(), batch.sequence().producerId());
         ProducerState producer = producers.remove(key);
         if (producer == null) {
@@ -82,8 +81,8 @@ public final class ProducerTable {
         producers.put(key, producer);
     }
 
-    private void expire(int partition, long beforeMs) {
-        for (var producers = partitions.get(partition).values().iterator(); producers.hasNext(); ) {
+    private void expire(int bucket, long beforeMs) {
+        for (var producers = buckets.get(bucket).values().iterator(); producers.hasNext(); ) {
             ProducerBatchStored last = producers.next().last();
             if (last.timeMs() >= beforeMs) {
                 return;
@@ -94,14 +93,14 @@ public final class ProducerTable {
     }
 
     void remove(String topic) {
-        Map<Key, ProducerState> producers = partitions.get(Partitions.of(topic));
+        Map<Key, ProducerState> producers = buckets.get(StateBuckets.of(topic));
         int before = producers.size();
         producers.values().removeIf(producer -> producer.last().topic().equals(topic));
         heapBytes -= (before - producers.size()) * HeapBytes.ofProducer(topic);
     }
 
-    void write(int partition, RecordOutput out) {
-        for (ProducerState producer : partitions.get(partition).values()) {
+    void write(int bucket, RecordOutput out) {
+        for (ProducerState producer : buckets.get(bucket).values()) {
             producer.forEach(batch -> batch.encode(out.intValue(CHECKPOINT_MARKER)));
         }
     }

@@ -22,11 +22,11 @@ public final class Progress {
     public static final long NONE = -1;
 
     /** The number of parts for iterating over all groups. */
-    public static final int PARTS = Partitions.COUNT;
+    public static final int PARTS = StateBuckets.COUNT;
 
     private static final long[] NO_OFFSETS = new long[0];
 
-    private final List<Map<String, Map<String, long[]>>> partitions = Partitions.maps();
+    private final List<Map<String, Map<String, long[]>>> buckets = StateBuckets.maps();
     private long heapBytes;
 
     /** Returns the next offset that the group will consume, or {@link #NONE}. */
@@ -46,7 +46,7 @@ public final class Progress {
     /** Returns a copy of the offsets, by group, topic and queue, in one of the {@link #PARTS} parts. */
     Map<String, Map<String, long[]>> part(int part) {
         Map<String, Map<String, long[]>> copy = new HashMap<>();
-        partitions.get(part).forEach((group, topics) -> {
+        buckets.get(part).forEach((group, topics) -> {
             Map<String, long[]> offsets = new HashMap<>();
             topics.forEach((topic, known) -> offsets.put(topic, known.clone()));
             copy.put(group, offsets);
@@ -56,13 +56,13 @@ public final class Progress {
 
     /** Calls the action for each (group, topic) pair that has offsets. */
     public void forEach(BiConsumer<String, String> action) {
-        partitions.forEach(groups ->
+        buckets.forEach(groups ->
                 groups.forEach((group, topics) -> topics.keySet().forEach(topic -> action.accept(group, topic))));
     }
 
     /** Returns the groups with offsets on the topic, sorted. */
     public List<String> groups(String topic) {
-        return partitions.stream()
+        return buckets.stream()
                 .flatMap(groups -> groups.entrySet().stream())
                 .filter(group -> group.getValue().containsKey(topic))
                 .map(Map.Entry::getKey)
@@ -107,7 +107,7 @@ public final class Progress {
     void apply(CommittedOffset row) {
         heapBytes += growthBytes(row.group(), row.topic(), row.queueId());
         Map<String, long[]> topics =
-                partitions.get(Partitions.of(row.group())).computeIfAbsent(row.group(), g -> new HashMap<>());
+                buckets.get(StateBuckets.of(row.group())).computeIfAbsent(row.group(), g -> new HashMap<>());
         long[] offsets = topics.getOrDefault(row.topic(), NO_OFFSETS);
         if (row.queueId() >= offsets.length) {
             int known = offsets.length;
@@ -119,7 +119,7 @@ public final class Progress {
     }
 
     void apply(OffsetsDeleted deleted) {
-        Map<String, Map<String, long[]>> groups = partitions.get(Partitions.of(deleted.group()));
+        Map<String, Map<String, long[]>> groups = buckets.get(StateBuckets.of(deleted.group()));
         Map<String, long[]> topics = groups.get(deleted.group());
         if (topics != null) {
             for (String topic : deleted.topic().isEmpty() ? List.copyOf(topics.keySet()) : List.of(deleted.topic())) {
@@ -143,12 +143,12 @@ public final class Progress {
     }
 
     /** Drops the offsets of a deleted topic, so that a recreated topic starts without any. */
-    void removeTopic(int partition, String topic) {
-        partitions.get(partition).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
+    void removeTopic(int bucket, String topic) {
+        buckets.get(bucket).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }
 
-    void write(int partition, RecordOutput out) {
-        List<CommittedOffset> rows = partitions.get(partition).entrySet().stream()
+    void write(int bucket, RecordOutput out) {
+        List<CommittedOffset> rows = buckets.get(bucket).entrySet().stream()
                 .flatMap(group -> rows(group.getKey(), group.getValue()))
                 .toList();
         new OffsetsCommitted(rows).encode(out);
@@ -167,6 +167,6 @@ public final class Progress {
     }
 
     private Map<String, long[]> ofGroup(String group) {
-        return partitions.get(Partitions.of(group)).getOrDefault(group, Map.of());
+        return buckets.get(StateBuckets.of(group)).getOrDefault(group, Map.of());
     }
 }

@@ -8,12 +8,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring buffer of one state partition's recent transaction outcomes, used to recognise a repeated commit or rollback.
+ * A ring buffer of one state bucket's recent transaction outcomes, used to recognise a repeated commit or rollback.
  * Shard thread only.
  */
 final class RecentTransactionOutcomes {
     /**
-     * The number of outcomes kept per state partition. All partitions together keep 65,536 outcomes, at 9 bytes each.
+     * The number of outcomes kept per state bucket. All buckets together keep 65,536 outcomes, at 9 bytes each.
      */
     static final int COUNT_MAX = 1_024;
 

@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardState {
     private static final int TOPIC_SLICES = 0;
-    private static final int GROUP_SLICES = TOPIC_SLICES + Partitions.COUNT;
-    private static final int PROGRESS_SLICES = GROUP_SLICES + Partitions.COUNT;
-    private static final int CURSOR_SLICE = PROGRESS_SLICES + Partitions.COUNT;
+    private static final int GROUP_SLICES = TOPIC_SLICES + StateBuckets.COUNT;
+    private static final int PROGRESS_SLICES = GROUP_SLICES + StateBuckets.COUNT;
+    private static final int CURSOR_SLICE = PROGRESS_SLICES + StateBuckets.COUNT;
     private static final int SETTING_SLICE = CURSOR_SLICE + 1;
     private static final int HALF_SLICES = SETTING_SLICE + 1;
-    private static final int LEASE_SLICES = HALF_SLICES + Partitions.COUNT;
-    private static final int TIMER_SLICES = LEASE_SLICES + Partitions.COUNT;
+    private static final int LEASE_SLICES = HALF_SLICES + StateBuckets.COUNT;
+    private static final int TIMER_SLICES = LEASE_SLICES + StateBuckets.COUNT;
 
     /** The number of checkpoint slices; fixed by the checkpoint format. */
     public static final int SLICE_COUNT = TIMER_SLICES + Timers.SLICE_COUNT;
@@ -124,11 +124,11 @@ public final class ShardState {
     /**
      * Computes a digest that is equal on nodes that applied the same records.
      *
-     * @param partition the state partition, 0 to {@link Progress#PARTS}-1
+     * @param bucket the state bucket, 0 to {@link Progress#PARTS}-1
      * @param nextOffset returns a queue's next offset by queue number
      */
-    public long digest(int partition, IntToLongFunction nextOffset) {
-        return new StateDigest(nextOffset).of(partition, topics, progress);
+    public long digest(int bucket, IntToLongFunction nextOffset) {
+        return new StateDigest(nextOffset).of(bucket, topics, progress);
     }
 
     /** Returns the estimated heap size of topics, groups, offsets and settings. */
@@ -196,7 +196,7 @@ public final class ShardState {
                 leases.apply(lease);
             }
         } else if (record instanceof HalfMessageChange change) {
-            halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + Partitions.of(id)]);
+            halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + StateBuckets.of(id)]);
         } else if (record instanceof TimerRecord timer) {
             timers.apply(timer, position);
         } else if (record instanceof QueuesTrimmed trimmed) {
@@ -204,7 +204,7 @@ public final class ShardState {
                 apply(trimmed);
             }
         } else if (record instanceof ProducerChange change) {
-            producers.apply(change, partition -> position >= stamps[TOPIC_SLICES + partition]);
+            producers.apply(change, bucket -> position >= stamps[TOPIC_SLICES + bucket]);
         } else if (record instanceof FirstSendChange change) {
             if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
                 apply(change);
@@ -359,12 +359,12 @@ public final class ShardState {
             deletedTopics.put(deleted.topic(), position);
         }
         effects.dropQueues(deleted.queueNos(), position);
-        for (int partition = 0; partition < Partitions.COUNT; partition++) {
-            if (position >= stamps[PROGRESS_SLICES + partition]) {
-                progress.removeTopic(partition, deleted.topic());
+        for (int bucket = 0; bucket < StateBuckets.COUNT; bucket++) {
+            if (position >= stamps[PROGRESS_SLICES + bucket]) {
+                progress.removeTopic(bucket, deleted.topic());
             }
-            if (position >= stamps[LEASE_SLICES + partition]) {
-                leases.removeTopic(partition, deleted.topic());
+            if (position >= stamps[LEASE_SLICES + bucket]) {
+                leases.removeTopic(bucket, deleted.topic());
             }
         }
     }
@@ -395,6 +395,6 @@ public final class ShardState {
     }
 
     private boolean isUnapplied(int firstSlice, String name, long position) {
-        return position >= stamps[firstSlice + Partitions.of(name)];
+        return position >= stamps[firstSlice + StateBuckets.of(name)];
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.IntToLongFunction;
 
 /**
  * A hash that is equal on replicas with the same topics, message counts and consumer offsets. It is computed as a sum,
- * because the tables have no fixed iteration order. Each computation covers only one state partition, so that it stays
+ * because the tables have no fixed iteration order. Each computation covers only one state bucket, so that it stays
  * fast.
  */
 final class StateDigest {
@@ -20,10 +20,10 @@ final class StateDigest {
         this.nextOffset = nextOffset;
     }
 
-    long of(int partition, TopicTable topics, Progress progress) {
+    long of(int bucket, TopicTable topics, Progress progress) {
         sum = 0;
-        topics.forEach(partition, this::add);
-        progress.part(partition).forEach(this::add);
+        topics.forEach(bucket, this::add);
+        progress.part(bucket).forEach(this::add);
         return sum;
     }
 

@@ -22,11 +22,11 @@ public final class Timers {
     private static final int CANCELLED_SLICES = 1;
     private static final int COUNT_SLICES = CANCELLED_SLICES + CancelledTimers.PARTS;
 
-    static final int SLICE_COUNT = COUNT_SLICES + Partitions.COUNT;
+    static final int SLICE_COUNT = COUNT_SLICES + StateBuckets.COUNT;
 
     private final long[] cursors = new long[TimerSlots.COUNT];
     private final CancelledTimers cancelled = new CancelledTimers();
-    private final List<Map<String, Long>> counts = Partitions.maps();
+    private final List<Map<String, Long>> counts = StateBuckets.maps();
     private final long[] stamps = new long[SLICE_COUNT];
     private long hand;
     private long firedMs;
@@ -74,7 +74,7 @@ public final class Timers {
     }
 
     public long pendingCount(String topic) {
-        return counts.get(Partitions.of(topic)).getOrDefault(topic, 0L);
+        return counts.get(StateBuckets.of(topic)).getOrDefault(topic, 0L);
     }
 
     /** Returns a copy of the pending timer counts, sorted by topic. */
@@ -117,11 +117,11 @@ public final class Timers {
     }
 
     private void count(String topic, int change, long position) {
-        int partition = Partitions.of(topic);
-        if (position < stamps[COUNT_SLICES + partition]) {
+        int bucket = StateBuckets.of(topic);
+        if (position < stamps[COUNT_SLICES + bucket]) {
             return;
         }
-        Map<String, Long> topics = counts.get(partition);
+        Map<String, Long> topics = counts.get(bucket);
         long left = topics.getOrDefault(topic, 0L) + change;
         if (left == 0) {
             topics.remove(topic);

@@ -23,7 +23,7 @@ public final class TopicTable {
     /** The heap size of the objects that manage one off-heap chunk of the queue index. */
     private static final int CHUNK_HEAP_BYTES = 512;
 
-    private final List<Map<String, Topic>> partitions = Partitions.maps();
+    private final List<Map<String, Topic>> buckets = StateBuckets.maps();
     private final QueueNumberSet liveQueues = new QueueNumberSet();
     private final QueueNumberSet compactedQueues = new QueueNumberSet();
     private int nextQueueNo;
@@ -32,7 +32,7 @@ public final class TopicTable {
     private long heapBytes;
 
     public @Nullable Topic get(String name) {
-        return partition(name).get(name);
+        return bucket(name).get(name);
     }
 
     /** Returns whether the queue belongs to an existing topic. */
@@ -60,7 +60,7 @@ public final class TopicTable {
 
     /** Returns the shortest retention time that a topic declares, or {@link TopicRetention#UNLIMITED}. */
     public long shortestRetentionMs() {
-        return partitions.stream()
+        return buckets.stream()
                 .flatMap(topics -> topics.values().stream())
                 .mapToLong(topic -> topic.retention().timeMsOr(TopicRetention.UNLIMITED))
                 .min()
@@ -115,7 +115,7 @@ public final class TopicTable {
 
     void apply(TopicPut put) {
         Topic topic = new Topic(put.config(), put.queueNos());
-        replaced(partition(topic.name()).put(topic.name(), topic), topic);
+        replaced(bucket(topic.name()).put(topic.name(), topic), topic);
         reserveQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
             liveQueues.set(queueNo, true);
@@ -135,7 +135,7 @@ public final class TopicTable {
     }
 
     void apply(TopicDeleted deleted) {
-        replaced(partition(deleted.topic()).remove(deleted.topic()), null);
+        replaced(bucket(deleted.topic()).remove(deleted.topic()), null);
         for (int queueNo : deleted.queueNos()) {
             liveQueues.set(queueNo, false);
             compactedQueues.set(queueNo, false);
@@ -152,9 +152,9 @@ public final class TopicTable {
         }
     }
 
-    void write(int partition, RecordOutput out) {
-        out.intValue(nextQueueNo).intValue(partitions.get(partition).size());
-        partitions.get(partition).values().forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
+    void write(int bucket, RecordOutput out) {
+        out.intValue(nextQueueNo).intValue(buckets.get(bucket).size());
+        buckets.get(bucket).values().forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
     }
 
     void restore(RecordInput in) {
@@ -165,12 +165,12 @@ public final class TopicTable {
         }
     }
 
-    void forEach(int partition, Consumer<Topic> action) {
-        partitions.get(partition).values().forEach(action);
+    void forEach(int bucket, Consumer<Topic> action) {
+        buckets.get(bucket).values().forEach(action);
     }
 
     public void forEach(Consumer<Topic> action) {
-        partitions.forEach(topics -> topics.values().forEach(action));
+        buckets.forEach(topics -> topics.values().forEach(action));
     }
 
     /**
@@ -183,7 +183,7 @@ public final class TopicTable {
         }
     }
 
-    private Map<String, Topic> partition(String name) {
-        return partitions.get(Partitions.of(name));
+    private Map<String, Topic> bucket(String name) {
+        return buckets.get(StateBuckets.of(name));
     }
 }

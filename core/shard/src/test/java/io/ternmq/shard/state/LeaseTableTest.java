@@ -79,9 +79,9 @@ class LeaseTableTest {
 
     private static LeaseTable restored(LeaseTable table) {
         LeaseTable restored = new LeaseTable();
-        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+        for (int bucket = 0; bucket < StateBuckets.COUNT; bucket++) {
             RecordOutput out = new RecordOutput();
-            table.write(partition, out);
+            table.write(bucket, out);
             restored.restore(new RecordInput(out.buffer(), 0, out.length()));
         }
         return restored;

@@ -155,7 +155,7 @@ final class FastPathSend implements ProduceCallback {
         @Override
         public void onSuccess(Sent sent) {
             Sent.Receipt receipt = sent.receipts().get(0);
-            endReceipt(beginReceipt().append(receipt.id()), receipt.partition(), receipt.offset(), sent.broker());
+            endReceipt(beginReceipt().append(receipt.id()), receipt.queueId(), receipt.offset(), sent.broker());
         }
 
         @Override

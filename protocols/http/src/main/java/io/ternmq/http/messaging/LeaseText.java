@@ -20,7 +20,7 @@ final class LeaseText {
                 VERSION,
                 lease.group(),
                 lease.topic(),
-                Integer.toString(lease.partition()),
+                Integer.toString(lease.queueId()),
                 Long.toString(lease.offset()),
                 Long.toString(lease.popTimeMs()));
         String text = Base64.getUrlEncoder().withoutPadding().encodeToString(fields.getBytes(StandardCharsets.UTF_8));

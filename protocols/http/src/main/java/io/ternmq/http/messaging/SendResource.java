@@ -70,7 +70,7 @@ public final class SendResource {
         static Receipt of(String topic, Sent.Receipt stored, @Nullable String broker) {
             String handle = stored.recallHandle();
             return new Receipt(
-                    stored.id(), topic, stored.partition(), handle == null ? stored.offset() : null, handle, broker);
+                    stored.id(), topic, stored.queueId(), handle == null ? stored.offset() : null, handle, broker);
         }
     }
 
@@ -177,7 +177,7 @@ public final class SendResource {
                 Profile.HTTP,
                 NameEscaping.escape(topic),
                 broker.isEmpty() ? null : broker,
-                call.get(PARTITION, Send.ANY_PARTITION),
+                call.get(PARTITION, Send.ANY_QUEUE),
                 messages);
         Consumer<Sent> respond = sent -> {
             List<Receipt> receipts = sent.receipts().stream()

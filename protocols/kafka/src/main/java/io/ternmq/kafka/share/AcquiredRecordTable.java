@@ -153,7 +153,7 @@ final class AcquiredRecordTable {
     private static void collect(List<Range> ranges, Settlement settlement, Map<Batch, List<Range>> batches) {
         for (Range range : ranges) {
             LeaseId of = range.lease();
-            var lease = new LeaseId(of.shard(), of.group(), of.topic(), of.partition(), 0, of.popTimeMs());
+            var lease = new LeaseId(of.shard(), of.group(), of.topic(), of.queueId(), 0, of.popTimeMs());
             batches.computeIfAbsent(new Batch(lease, settlement), absent -> new ArrayList<>())
                     .add(range);
         }

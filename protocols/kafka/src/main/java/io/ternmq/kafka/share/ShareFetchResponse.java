@@ -85,7 +85,7 @@ final class ShareFetchResponse {
             if (to == deliveries.size()
                     || !isSameQueue(lease, deliveries.get(to).lease())) {
                 SharePartition partition = lease.topic().equals(topic.name())
-                        ? new SharePartition(topic.id(), topic.map().partition(shard, lease.partition()))
+                        ? new SharePartition(topic.id(), topic.map().partition(shard, lease.queueId()))
                         : Objects.requireNonNull(source.byShard().get(shard)).get(0);
                 byPartition
                         .computeIfAbsent(partition, absent -> new ArrayList<>())
@@ -110,14 +110,14 @@ final class ShareFetchResponse {
     }
 
     private static boolean isSameQueue(LeaseId one, LeaseId other) {
-        return one.partition() == other.partition() && one.topic().equals(other.topic());
+        return one.queueId() == other.queueId() && one.topic().equals(other.topic());
     }
 
     private static long offset(TopicPartitions topic, Delivery delivery) {
         LeaseId lease = delivery.lease();
         return lease.topic().equals(topic.name())
                 ? lease.offset()
-                : RETRY_OFFSETS + ((long) lease.partition() << RETRY_PARTITION_SHIFT) + lease.offset();
+                : RETRY_OFFSETS + ((long) lease.queueId() << RETRY_PARTITION_SHIFT) + lease.offset();
     }
 
     /** Returns how many of the messages had room. */

@@ -20,7 +20,7 @@ public final class NotificationHandler implements RemotingHandler {
         TopicSubscription all =
                 TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
         Receive poll = Receive.of(Profile.REMOTING, group, all)
-                .partition(request.getInt("queueId"))
+                .queueId(request.getInt("queueId"))
                 .ordered(request.getBoolean("order", false))
                 .waitMs(request.getLong("pollTime", 0))
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());

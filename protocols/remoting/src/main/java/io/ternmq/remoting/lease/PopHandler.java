@@ -44,7 +44,7 @@ public final class PopHandler implements RemotingHandler {
         }
         boolean isOrdered = request.getBoolean("order", false);
         Receive pop = Receive.of(Profile.REMOTING, group, subscription)
-                .partition(queueId)
+                .queueId(queueId)
                 .count(count)
                 .leaseMs(invisibleMs)
                 // The wait is counted from now rather than from the request's bornTime, which comes from the client's

@@ -75,7 +75,7 @@ final class DatabaseSends {
     private CompletableFuture<Sent> store(Send send, List<OutgoingMessage> messages, List<Partition> partitions) {
         Partition partition = choose(send, messages.get(0).message(), partitions);
         List<OutgoingMessage> routed =
-                OutgoingMessage.routedAmong(messages, send.partition() == Send.ANY_PARTITION ? partitions.size() : 0);
+                OutgoingMessage.routedAmong(messages, send.queueId() == Send.ANY_QUEUE ? partitions.size() : 0);
         CompletableFuture<List<SendReceipt>> stored = routed.size() == 1
                 ? engine.send(partition, routed.get(0)).thenApply(List::of)
                 : engine.send(partition, routed);
@@ -92,7 +92,7 @@ final class DatabaseSends {
 
     /** Chooses the partition as the Java API does, so that all clients map a key to the same partition. */
     private Partition choose(Send send, Message first, List<Partition> partitions) {
-        if (send.partition() == Send.ANY_PARTITION) {
+        if (send.queueId() == Send.ANY_QUEUE) {
             if (selectors.size() >= TURNS_MAX) {
                 selectors.clear();
             }
@@ -100,14 +100,14 @@ final class DatabaseSends {
                     .computeIfAbsent(send.topic(), topic -> QueueSelectors.byKeyOrInTurn())
                     .select(first, partitions);
         }
-        if (send.partition() >= partitions.size()) {
+        if (send.queueId() >= partitions.size()) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    "partition: " + send.partition() + " (expected: 0.." + (partitions.size() - 1) + ")");
+                    "partition: " + send.queueId() + " (expected: 0.." + (partitions.size() - 1) + ")");
         }
-        Partition target = engine.target(partitions.get(send.partition()), first);
-        if (target.id() != send.partition()) {
-            throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(send.partition(), target.id()));
+        Partition target = engine.target(partitions.get(send.queueId()), first);
+        if (target.id() != send.queueId()) {
+            throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(send.queueId(), target.id()));
         }
         return target;
     }

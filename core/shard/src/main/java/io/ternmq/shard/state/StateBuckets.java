@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Hash-partitions the state by name or position, so that a checkpoint can be written one part at a time between
- * batches. Unrelated to topic partitions.
+ * Hashes the state by name or position, so that a checkpoint can be written one bucket at a time between
+ * batches.
  */
-final class Partitions {
+final class StateBuckets {
     /** A power of two, fixed by the checkpoint format. */
     static final int COUNT = 64;
 
-    private Partitions() {}
+    private StateBuckets() {}
 
     static <V> List<Map<String, V>> maps() {
         return Stream.<Map<String, V>>generate(HashMap::new).limit(COUNT).toList();
