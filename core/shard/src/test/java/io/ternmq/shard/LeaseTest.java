@@ -185,6 +185,21 @@ class LeaseTest {
     }
 
     @Test
+    void aLeaseThatEndsWithARestartDoesNotLowerTheConsumersRetryLimit() {
+        send(1);
+        for (int attempt = 1; attempt <= 4; attempt++) {
+            billing.tryAgain(billing.take(1).get(0), 1_000, 100);
+            shard.advance(1_100);
+        }
+        assertThat(billing.take(1)).hasSize(1);
+
+        shard.restart();
+        shard.advance(Consuming.INVISIBLE_MS + 5_000);
+
+        assertThat(Consuming.bodies(billing.take(1))).containsExactly("m0");
+    }
+
+    @Test
     void longPollReceivesANewMessage() {
         Consuming.Take first = billing.ask(8, Consuming.INVISIBLE_MS, 10_000);
         Consuming.Take second = billing.ask(8, Consuming.INVISIBLE_MS, 10_000);

@@ -5,14 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +71,33 @@ class DatabaseRepartitionTest {
             await().atMost(PATIENCE)
                     .until(() -> handled.values().stream().mapToInt(List::size).sum() >= 3 * KEYS * topics.size());
             assertThat(handled.values()).hasSize(KEYS * topics.size()).containsOnly(List.of(0, 1, 2));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aFailingKeyWithABacklogHoldsNoOtherKey(DatabaseKind kind) {
+        try (TernMQ mq = open(DatabaseServer.shared(kind))) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            mq.admin().putTopic("failing", 2);
+            producer.send(Collections.nCopies(
+                    500, Message.to("failing").orderingGroup("bad").body("0")));
+            mq.admin().putTopic("failing", 5);
+            send(producer, "failing", 1);
+            Set<String> done = ConcurrentHashMap.newKeySet();
+
+            mq.consumer("g-failing")
+                    .on("failing", message -> {
+                        if (message.orderingGroup().orElseThrow().equals("bad")) {
+                            throw new IllegalStateException("down");
+                        }
+                        done.add(message.id());
+                    })
+                    .retry(Retry.every(Duration.ofMinutes(5)))
+                    .ordered()
+                    .start();
+
+            await().atMost(PATIENCE).until(() -> done.size() == KEYS);
         }
     }
 

@@ -11,7 +11,9 @@ import io.ternmq.server.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +81,31 @@ class RepartitionTest {
         inParallel(nodes, this::start);
         patiently().untilAsserted(() -> api.get("topics"));
         assertOrderInJava();
+    }
+
+    @Test
+    void noAsynchronousSendFailsWhileThePartitionCountChanges() throws IOException {
+        ports = NodePorts.find(1);
+        start(0);
+        try (TernMQ operator = open();
+                TernMQ mq = open()) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            operator.admin().putTopic("orders", 4);
+            CompletableFuture<Void> changes = CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 60).forEach(i -> operator.admin().putTopic("orders", 2 + i * 7 % 11)),
+                    work -> new Thread(work).start());
+            Deque<CompletableFuture<?>> sends = new ArrayDeque<>();
+            for (int i = 0; !changes.isDone(); i++) {
+                sends.add(producer.sendAsync(
+                        Message.to("orders").orderingGroup("k" + i % KEYS).body("m")));
+                if (sends.size() > 4 * KEYS) {
+                    assertThat(sends.remove()).succeedsWithin(PATIENCE);
+                }
+            }
+
+            changes.join();
+            assertThat(sends).allSatisfy(send -> assertThat(send).succeedsWithin(PATIENCE));
+        }
     }
 
     /** Leaves the first message unacknowledged until all other keys are done. */

@@ -170,14 +170,14 @@ final class MessageLease implements Deadlines.Timed {
     }
 
     /**
-     * Restores the lease after a restart. A message that waits for its retry gets at least one more attempt, because
-     * the consumer's retry limit is not stored.
+     * Restores the lease after a restart. The consumer's retry limit is not stored, so a message gets at least one more
+     * attempt if it waits for its retry, or if its attempts show that the consumer's limit is above the group's.
      *
      * @param isPersisted whether the log lists this message individually, rather than as part of an offset range
      */
     void restore(InFlightMessage message, boolean isPersisted, long newDeadlineMs, Deadlines deadlines) {
         attempts = message.attempts();
-        retryMax = message.isHeld() ? 0 : attempts;
+        retryMax = message.isHeld() && attempts - 1 <= queue.topic().retryMax() ? 0 : attempts;
         popTimeMs = ANY_POP_TIME;
         restored = true;
         isWithConsumer = message.isHeld();
@@ -185,6 +185,11 @@ final class MessageLease implements Deadlines.Timed {
         persisted = isPersisted;
         deadlinePersisted = isPersisted && message.visibleMs() != 0;
         dirty = !isPersisted;
+    }
+
+    /** Takes back the attempt that {@link #restore} grants, for a message that may have caused the crash. */
+    void resetRetryMax() {
+        retryMax = 0;
     }
 
     /** Changes the state and cancels the deadline. */

@@ -183,7 +183,10 @@ final class QueueLeases implements LeasedQueue {
         open.singles().stream()
                 .filter(MessageLease::isHeldSinceRestart)
                 .toList()
-                .forEach(this::expired);
+                .forEach(messageLease -> {
+                    messageLease.resetRetryMax();
+                    expired(messageLease);
+                });
     }
 
     // ---------------------------------------------------------------- new messages

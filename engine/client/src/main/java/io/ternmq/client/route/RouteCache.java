@@ -42,6 +42,12 @@ public final class RouteCache {
     /** The age at which a route in use is refreshed. */
     public static final long REFRESH_MS = 30_000;
 
+    /** The age at which a consumer's route is refreshed. With a long poll of 20 s, that makes {@link #REFRESH_MS}. */
+    static final long READABLE_REFRESH_MS = 10_000;
+
+    /** How long a consumer waits for that refresh before it goes on with the cached route. */
+    private static final Duration READABLE_WAIT = Duration.ofMillis(250);
+
     /** The refresh interval for a topic that does not exist yet. */
     private static final long ASSUMED_MS = 500;
 
@@ -87,10 +93,13 @@ public final class RouteCache {
         final CompletableFuture<List<Partition>> readable;
         final CompletableFuture<List<Partition>> writable;
         volatile boolean refreshing;
+        /** When a consumer last tried to refresh this route; at first, when it was fetched. */
+        volatile long readNs;
 
         Entry(TopicRoute route, long fetchedNs) {
             this.route = route;
             this.fetchedNs = fetchedNs;
+            this.readNs = fetchedNs;
             this.readable = CompletableFuture.completedFuture(route.readable());
             this.writable = CompletableFuture.completedFuture(route.writable());
         }
@@ -113,10 +122,25 @@ public final class RouteCache {
 
     /** Returns the readable partitions; empty if the topic does not exist. */
     public CompletableFuture<List<Partition>> readable(String topic) {
-        Entry entry = cached(topic, clock.nanoTime());
-        return entry != null && !entry.route.assumed()
-                ? entry.readable
-                : fetch(topic).thenApply(TopicRoute::readable);
+        Entry entry = byTopic.get(topic);
+        if (entry == null || entry.route.assumed()) {
+            return fetch(topic).thenApply(TopicRoute::readable);
+        }
+        long nowNs = clock.nanoTime();
+        if (TimeUnit.NANOSECONDS.toMillis(nowNs - entry.readNs) < READABLE_REFRESH_MS) {
+            return entry.readable;
+        }
+        entry.readNs = nowNs;
+        CompletableFuture<List<Partition>> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = fetch(topic)
+                .whenComplete((route, failure) -> result.complete((failure == null ? route : entry.route).readable()));
+        try {
+            Runnable cancel = connections.schedule(READABLE_WAIT, () -> result.complete(entry.route.readable()));
+            CompletableFuture<?> unusedCancel = result.whenComplete((partitions, failure) -> cancel.run());
+        } catch (ClosedException closed) {
+            result.complete(entry.route.readable());
+        }
+        return result;
     }
 
     /**

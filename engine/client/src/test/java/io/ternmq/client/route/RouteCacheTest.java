@@ -168,6 +168,25 @@ class RouteCacheTest {
                 .until(() -> timeless.writable("t", 0).join().size() == 3);
     }
 
+    @Test
+    void aConsumerGetsAFreshRouteOrElseTheCachedOne() {
+        AtomicLong nowNs = new AtomicLong();
+        RouteCache routes = new RouteCache(
+                new NameServers(connections, List.of(server.address())), connections, nowNs::get, 60_000);
+        serve(1);
+        assertThat(routes.readable("t").join()).hasSize(1);
+        serve(3);
+        assertThat(routes.readable("t").join()).hasSize(1);
+
+        nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(RouteCache.READABLE_REFRESH_MS));
+        await().until(() -> routes.readable("t").join().size() == 3);
+        assertThat(server.asked()).hasSize(2);
+
+        server.behave(asked -> LocalServer.Answer.ok("no route"));
+        nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(RouteCache.READABLE_REFRESH_MS));
+        assertThat(routes.readable("t").join()).hasSize(3);
+    }
+
     private void serve(int partitions) {
         String route = """
                 {"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911"},"brokerName":"a","cluster":"c"}],

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.FenceRows;
@@ -12,9 +13,9 @@ import io.ternmq.protocol.partition.Unfinished;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,10 @@ final class OrderChecks {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
     /** With more unacknowledged messages than this before a fence, all keys count as unfinished. */
-    private static final int LOOKUPS_MAX = 256;
+    private static final int UNACKED_MAX = 32_768;
+    /** One check runs at most this many reads to find their keys. The next check goes on from there. */
+    private static final int READS_MAX = 32;
+
     /** Holds every message, while the fences are unknown. */
     private static final OrderGate CLOSED =
             new OrderGate(new Fences(List.of(new Fences.Fence(1, List.of()))), List.of(Unfinished.ANY_KEY));
@@ -48,8 +52,8 @@ final class OrderChecks {
     private int claims;
     private boolean isRunning;
     private boolean isPaused;
-    /** The key hashes that the last check has looked up. Confined to the session thread. */
-    private Map<Address, Long> knownKeys = Map.of();
+    /** The key hashes of the unacknowledged messages before the last fence. Confined to the session thread. */
+    private final Map<Address, Long> keys = new HashMap<>();
 
     private record Address(int part, long offset) {}
 
@@ -130,46 +134,64 @@ final class OrderChecks {
                 .orElse(known)
                 .parts();
         Map<Integer, UnackedText> progress = new ClaimRows(dialect).unacked(connection, group, known.id());
-        Map<Address, Long> keys = new HashMap<>();
-        List<Unfinished> unfinished = new ArrayList<>();
-        for (Fences.Fence fence : fences.all()) {
-            unfinished.add(unfinished(connection, fence, parts, progress, keys));
-        }
-        knownKeys = keys;
-        return new OrderGate(fences, unfinished);
+        readKeys(connection, fences.all().get(fences.all().size() - 1), parts, progress);
+        return new OrderGate(
+                fences,
+                fences.all().stream()
+                        .map(fence -> unfinished(fence, parts, progress))
+                        .toList());
     }
 
-    /** @param keys receives the key hashes that are looked up */
-    private Unfinished unfinished(
-            Connection connection,
-            Fences.Fence fence,
-            List<JdbcPartition> parts,
-            Map<Integer, UnackedText> progress,
-            Map<Address, Long> keys)
+    /** Returns the offsets before the fence that were delivered, or wait behind such a message of their key. */
+    private static List<Long> unacked(Fences.Fence fence, JdbcPartition part, Map<Integer, UnackedText> progress) {
+        UnackedText text = progress.get(part.id());
+        long end = fence.end(part.partition().id());
+        return text == null
+                ? List.of()
+                : text.open().stream()
+                        .map(message -> message.pos)
+                        .filter(offset -> offset >= part.begin() && offset < end)
+                        .toList();
+    }
+
+    private void readKeys(
+            Connection connection, Fences.Fence last, List<JdbcPartition> parts, Map<Integer, UnackedText> progress)
             throws SQLException {
-        Map<Address, JdbcPartition> open = new HashMap<>();
+        Map<Address, JdbcPartition> wanted = new LinkedHashMap<>();
         for (JdbcPartition part : parts) {
-            long end = fence.end(part.partition().id());
-            UnackedText text = progress.getOrDefault(part.id(), UnackedText.read("", 0));
-            if (Math.max(text.next(), part.begin()) < end) {
+            unacked(last, part, progress).forEach(offset -> wanted.put(new Address(part.id(), offset), part));
+        }
+        keys.keySet().retainAll(wanted.keySet());
+        int reads = 0;
+        for (Map.Entry<Address, JdbcPartition> each : wanted.entrySet()) {
+            Address address = each.getKey();
+            if (!keys.containsKey(address) && keys.size() < UNACKED_MAX && reads++ < READS_MAX) {
+                var range = new FetchRange(each.getValue(), address.offset, OwnedPartition.READ_COUNT);
+                for (MessageRow row : context.log().read(connection, range)) {
+                    if (wanted.containsKey(new Address(address.part, row.pos()))) {
+                        keys.put(new Address(address.part, row.pos()), Unfinished.hash(row.orderingGroup()));
+                    }
+                }
+                keys.putIfAbsent(address, Unfinished.hash(null)); // deleted by retention
+            }
+        }
+    }
+
+    private Unfinished unfinished(Fences.Fence fence, List<JdbcPartition> parts, Map<Integer, UnackedText> progress) {
+        Set<Long> found = new HashSet<>();
+        for (JdbcPartition part : parts) {
+            UnackedText text = progress.get(part.id());
+            if (Math.max(text == null ? 0 : text.next(), part.begin())
+                    < fence.end(part.partition().id())) {
                 return Unfinished.ANY_KEY;
             }
-            text.open().stream()
-                    .filter(message -> message.pos >= part.begin() && message.pos < end)
-                    .forEach(message -> open.put(new Address(part.id(), message.pos), part));
-        }
-        if (open.size() > LOOKUPS_MAX) {
-            return Unfinished.ANY_KEY;
-        }
-        Set<Long> found = new HashSet<>();
-        for (Map.Entry<Address, JdbcPartition> each : open.entrySet()) {
-            Long key = keys.getOrDefault(each.getKey(), knownKeys.get(each.getKey()));
-            if (key == null) {
-                MessageRow row = context.log().one(connection, each.getValue(), each.getKey().offset);
-                key = Unfinished.hash(row == null ? null : row.orderingGroup());
+            for (long offset : unacked(fence, part, progress)) {
+                Long key = keys.get(new Address(part.id(), offset));
+                if (key == null) {
+                    return Unfinished.ANY_KEY;
+                }
+                found.add(key);
             }
-            keys.put(each.getKey(), key);
-            found.add(key);
         }
         return Unfinished.of(found);
     }

@@ -126,7 +126,7 @@ final class KeySequence implements SendGate.PendingRetry {
     }
 
     private synchronized List<Partition> route(List<Partition> writable) {
-        if (route == null || inFlightCount == 1) {
+        if (route == null || sent.size() == 1) {
             route = writable;
         }
         return route;
