@@ -328,6 +328,7 @@ public interface Admin {
      *
      * @param shardCount the number of shards afterwards, one more than now. A repeated call thus adds nothing.
      * @return false if the shard had been added already
+     * @throws OutcomeUnknownException if the new shard has no leader within the request timeout; repeat the call
      */
     default boolean addShard(int shardCount) {
         throw unsupported("addShard");

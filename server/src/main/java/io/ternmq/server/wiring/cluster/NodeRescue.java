@@ -73,7 +73,8 @@ public record NodeRescue(
         }
     }
 
-    private static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
+    /** Inspects one shard's directory, or detaches it from its cluster. */
+    public static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
             throws IOException {
         DataFormat.checkForRescue(data);
         Path cluster = DataDirectory.cluster(data);
