@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The options of {@code bench/check}. */
 final class Options {
     private static final List<String> NAMES =
-            List.of("--target", "--seed", "--seeds", "--rounds", "--faults", "--minutes", "--parallel");
+            List.of("--target", "--seed", "--seeds", "--rounds", "--faults", "--load", "--minutes", "--parallel");
 
     private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,8})-([1-9]\\d{0,8})");
 
@@ -69,7 +69,12 @@ final class Options {
 
     Scenario scenario(Deployment target, long seed) {
         long rounds = number("--rounds").orElse(target == Deployment.GROWTH ? 1L : 8L);
-        return new Scenario(target, seed, (int) rounds, constants("--faults", Fault.values()));
+        return new Scenario(
+                target,
+                seed,
+                (int) rounds,
+                constants("--faults", Fault.values()),
+                number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD));
     }
 
     private <T extends Enum<T>> List<T> constants(String name, T[] all) {

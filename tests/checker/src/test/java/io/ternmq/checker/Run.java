@@ -95,7 +95,8 @@ final class Run {
                 scenario.seed(),
                 address,
                 hosts,
-                scenario.target().protocols());
+                scenario.target().protocols(),
+                scenario.loadPercent());
         List<String> words = new ArrayList<>(List.of(Application.class.getName()));
         words.addAll(settings.arguments());
         return words;

@@ -12,8 +12,16 @@ import java.util.stream.Stream;
  *
  * @param rounds for the target {@code growth}, only those between its steps
  * @param faults those to draw from; empty for all that apply, with an upgrade in every fourth seed
+ * @param loadPercent scales the rate of every workload
  */
-record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
+record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, int loadPercent) {
+
+    static final int FULL_LOAD = 100;
+
+    Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
+        this(target, seed, rounds, faults, FULL_LOAD);
+    }
+
     Schedule schedule() {
         Stream<Fault> candidates = faults.isEmpty()
                 ? Stream.of(Fault.values()).filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
@@ -36,6 +44,7 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
     @Override
     public String toString() {
         return "--target " + text(target) + " --seed " + seed + " --rounds " + rounds
+                + (loadPercent == FULL_LOAD ? "" : " --load " + loadPercent)
                 + (faults.isEmpty()
                         ? ""
                         : faults.stream().map(Scenario::text).collect(Collectors.joining(",", " --faults ", "")));

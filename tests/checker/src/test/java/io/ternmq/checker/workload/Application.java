@@ -50,9 +50,16 @@ public final class Application {
      * @param directory for the history and the phases
      * @param address for the Java API
      * @param hosts for the other protocols
+     * @param loadPercent scales the rate of every workload
      */
     public record Settings(
-            int number, Path directory, long seed, String address, List<String> hosts, Set<Protocol> protocols) {
+            int number,
+            Path directory,
+            long seed,
+            String address,
+            List<String> hosts,
+            Set<Protocol> protocols,
+            int loadPercent) {
 
         public String name() {
             return "app" + number;
@@ -66,7 +73,8 @@ public final class Application {
                     Long.toString(seed),
                     address,
                     String.join(",", hosts),
-                    protocols.stream().map(Protocol::name).collect(Collectors.joining(",")));
+                    protocols.stream().map(Protocol::name).collect(Collectors.joining(",")),
+                    Integer.toString(loadPercent));
         }
 
         static Settings parse(String[] arguments) {
@@ -78,7 +86,8 @@ public final class Application {
                     List.of(arguments[4].split(",", -1)),
                     Stream.of(arguments[5].split(",", -1))
                             .map(Protocol::valueOf)
-                            .collect(toCollection(() -> EnumSet.noneOf(Protocol.class))));
+                            .collect(toCollection(() -> EnumSet.noneOf(Protocol.class))),
+                    Integer.parseInt(arguments[6]));
         }
     }
 
@@ -273,7 +282,7 @@ public final class Application {
         Runnable loop = () -> {
             while (!Phase.DRAINING.hasBegun(settings.directory())) {
                 step.accept(actor);
-                Time.letPass(Duration.ofMillis(actor.random.nextInt(2 * meanPauseMs)));
+                Time.letPass(Duration.ofMillis(actor.random.nextInt(2 * meanPauseMs) * 100L / settings.loadPercent()));
             }
         };
         new Thread(loop, name).start();
