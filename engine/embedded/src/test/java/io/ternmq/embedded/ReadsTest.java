@@ -46,7 +46,9 @@ class ReadsTest {
                 answer = read(engine, partition, before);
                 assertThat(answer.nextOffset()).isGreaterThan(before);
             }
-            assertThat(read(engine, partition, COUNT)).isEqualTo(new ReadResponse(List.of(), COUNT));
+            assertThat(read(engine, partition, COUNT))
+                    .returns(List.of(), ReadResponse::messages)
+                    .returns((long) COUNT, ReadResponse::nextOffset);
         } finally {
             engine.close();
         }
