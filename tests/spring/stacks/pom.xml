@@ -164,6 +164,8 @@
 
   <build>
     <plugins>
+      <!-- The compiler needs the system property idea.plugins.compatible.build. It sets that itself, but can lose it in
+           a parallel build, so .mvn/jvm.config sets it too. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
