@@ -1,6 +1,8 @@
 package io.ternmq.log.storage;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +48,29 @@ public final class FaultyDisk {
     /** Returns the root directory as a new process sees it; invalid after the next crash or kill. */
     public LogDirectory root() {
         return new FaultyDirectory(this, "", generation);
+    }
+
+    /** Like {@link #root}, for a log whose writer, readers and background work have their own threads. */
+    public LogDirectory synchronizedRoot() {
+        return synchronize(LogDirectory.class, root());
+    }
+
+    private <T> T synchronize(Class<T> type, Object target) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    Object result;
+                    synchronized (this) {
+                        try {
+                            result = method.invoke(target, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    }
+                    Class<?> returned = method.getReturnType();
+                    return result != null && (returned == LogDirectory.class || returned == StorageFile.class)
+                            ? synchronize(returned, result)
+                            : result;
+                }));
     }
 
     /** Kills the process. Its writes stay in the page cache. */

@@ -124,7 +124,7 @@ final class MessagingFixture implements AutoCloseable {
             // with the table of recent sends, as in a cluster
             ShardLog log = ShardLog.open(
                     settings,
-                    new FaultyDisk(number).root(),
+                    new FaultyDisk(number).synchronizedRoot(),
                     System::currentTimeMillis,
                     listener,
                     RecentSends.forHeap(1 << 20));
