@@ -45,7 +45,7 @@ public final class RouteCache {
     /** The age at which a consumer's route is refreshed. With a long poll of 20 s, that makes {@link #REFRESH_MS}. */
     static final long READABLE_REFRESH_MS = 10_000;
 
-    /** How long a consumer waits for that refresh before it goes on with the cached route. */
+    /** How long a consumer waits for that refresh before it falls back to the cached route. */
     private static final Duration READABLE_WAIT = Duration.ofMillis(250);
 
     /** The refresh interval for a topic that does not exist yet. */

@@ -34,7 +34,7 @@ final class OrderChecks {
     private static final Duration PAUSE = Duration.ofMillis(500);
     /** With more unacknowledged messages than this before a fence, all keys count as unfinished. */
     private static final int UNACKED_MAX = 32_768;
-    /** One check runs at most this many reads to find their keys. The next check goes on from there. */
+    /** One check runs at most this many reads to find their keys. The next check reads the rest. */
     private static final int READS_MAX = 32;
 
     /** Holds every message, while the fences are unknown. */
