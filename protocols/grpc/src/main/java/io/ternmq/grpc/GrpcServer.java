@@ -152,6 +152,7 @@ public final class GrpcServer implements AutoCloseable {
 
     private void serve(ServerServiceDefinition definition) {
         service = definition;
+        calls.reopen();
         isAccepting = true;
         try {
             if (!isStarted) {
@@ -216,7 +217,8 @@ public final class GrpcServer implements AutoCloseable {
 
     /**
      * Sends GOAWAY, so that clients make further calls on new connections. Call this repeatedly until it returns true,
-     * which means that only long polls and streams are left.
+     * which means that only long polls and streams are left. From then on, calls that crossed the GOAWAY are rejected:
+     * their responses could be lost with the connection, and a client would then send a stored message again.
      */
     public boolean retire() {
         if (isAccepting) {
@@ -224,7 +226,7 @@ public final class GrpcServer implements AutoCloseable {
             connections.keySet().forEach(GrpcConnection::goAway);
             return connections.isEmpty();
         }
-        return !calls.hasShortCalls();
+        return calls.closeIfIdle();
     }
 
     /**

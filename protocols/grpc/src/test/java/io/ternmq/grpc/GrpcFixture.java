@@ -113,8 +113,7 @@ final class GrpcFixture implements AutoCloseable {
                 broker,
                 ShardIdentity.of("", settings.brokerName(), settings.advertisedHost(), settings.port(), creation));
         server = new GrpcServer(settings, node, loops);
-        var messaging = new Messaging(node);
-        server.serve(messaging, node.router().metadata().local());
+        serve();
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);
     }
@@ -125,6 +124,15 @@ final class GrpcFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Begins a term as the leader. */
+    void serve() {
+        server.serve(new Messaging(node), node.router().metadata().local());
+    }
+
+    GrpcServer server() {
+        return server;
     }
 
     Shard shard() {

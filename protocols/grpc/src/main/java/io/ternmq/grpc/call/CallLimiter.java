@@ -21,6 +21,9 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     /** The heap estimate of a header, without the bytes of its name and value. */
     private static final int HEADER_BYTES = 48;
 
+    /** A flag in {@link #shortCount}, so that no call can start between the check for idleness and the closing. */
+    private static final int CLOSED = Integer.MIN_VALUE;
+
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger shortCount = new AtomicInteger();
     private final int countMax;
@@ -31,9 +34,22 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
         this.countMax = countMax;
     }
 
-    /** Returns whether a call other than a long poll or a stream is in flight. */
-    public boolean hasShortCalls() {
-        return shortCount.get() > 0;
+    /**
+     * Rejects all further calls, unless a call other than a long poll or a stream is in flight.
+     *
+     * @return whether calls are now rejected
+     */
+    public boolean closeIfIdle() {
+        return shortCount.compareAndSet(0, CLOSED) || isClosed();
+    }
+
+    /** Accepts calls again after {@link #closeIfIdle}. */
+    public void reopen() {
+        shortCount.updateAndGet(value -> value & ~CLOSED);
+    }
+
+    private boolean isClosed() {
+        return (shortCount.get() & CLOSED) != 0;
     }
 
     @Override
@@ -80,6 +96,10 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (isClosed()) {
+            call.close(Status.UNAVAILABLE.withDescription("this node is no longer the leader; retry"), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         MemoryUse use = useOf(call.getMethodDescriptor().getFullMethodName());
         boolean isTooMany = count.get() > countMax;
         if (isTooMany || !memory.hasCapacity(use, 1)) {
