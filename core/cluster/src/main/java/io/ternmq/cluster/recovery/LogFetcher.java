@@ -69,6 +69,24 @@ public final class LogFetcher {
     }
 
     /**
+     * Repeats {@link #run(List)} while that reduces the lag behind sources that keep growing. A node that joined with a
+     * large lag would have to fetch it from the leader, which meanwhile keeps sending entries that the node rejects.
+     *
+     * @param lagBytes a round that fetches no more than this is the last
+     */
+    public void runUntilClose(List<LogSource> sources, long lagBytes) throws IOException {
+        long previousBytes = Long.MAX_VALUE;
+        while (true) {
+            long start = appliedIndexTracker.flushed().position();
+            long bytes = run(sources).position() - start;
+            if (bytes <= lagBytes || bytes > previousBytes - previousBytes / 4) {
+                return;
+            }
+            previousBytes = bytes;
+        }
+    }
+
+    /**
      * Tries each source in turn until the local log is as complete as one of theirs and meets the requirement. The log
      * must be closed.
      *

@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeStartup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStartup.class);
 
+    /** About what the leader's Raft log retains under load. */
+    private static final long JOIN_LAG_BYTES = 16L * 1024 * 1024;
+
     private final LocalReplica local;
     private final RaftLifecycle raft;
     private final ReplicaLoop loop;
@@ -281,7 +284,7 @@ public final class NodeStartup implements AutoCloseable {
      */
     private void beginJoin(RaftGroup running, ClusterLayout layout) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
-            AppliedIndex unused = logFetcher.run(LogSource.of(Peers.without(running, settings.own()), peers));
+            logFetcher.runUntilClose(LogSource.of(Peers.without(running, settings.own()), peers), JOIN_LAG_BYTES);
         }
         ratis.close();
         membership.beginJoin(running, layout);

@@ -3,6 +3,8 @@ package io.ternmq.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.RaftStorageFiles;
@@ -20,10 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class LogFetcherTest {
@@ -168,6 +172,45 @@ class LogFetcherTest {
 
         assertThat(isFitToVote(own)).isTrue();
         assertThat(own.end()).isEqualTo(log.end());
+    }
+
+    /** The leader appends the next number of entries, of one KiB each, before each round. */
+    @ParameterizedTest
+    @CsvSource({"'32 16 8 2 1', 4", "'32 30 8', 2", "'2 32', 1"})
+    void aJoiningNodeFetchesUntilItsLagIsSmallOrStopsShrinking(String appends, int rounds) throws IOException {
+        StoredReplica own = node();
+        StoredReplica leader = node();
+        CommitLog log = open(leader.apply(1, "a"));
+        String[] counts = appends.split(" ", -1);
+        var round = new AtomicInteger();
+        var polledAt = new AtomicLong(Long.MIN_VALUE);
+        LogSource source = leader.serve(log, () -> {});
+        var growing = new LogSource() {
+            @Override
+            public String name() {
+                return source.name();
+            }
+
+            @Override
+            public NodeStatus status() throws IOException {
+                long reached = own.tracker().flushed().index();
+                if (polledAt.getAndSet(reached) != reached) {
+                    leader.apply(log, Integer.parseInt(counts[round.getAndIncrement()]), "a");
+                }
+                return source.status();
+            }
+
+            @Override
+            public ByteBuffer request(PeerRequest request, long position) throws IOException {
+                return source.request(request, position);
+            }
+        };
+
+        new LogFetcher(own, own.shard(), own.tracker(), () -> false).runUntilClose(List.of(growing), 5 * 1024);
+
+        assertThat(round).hasValue(rounds);
+        assertThat(own.end()).isEqualTo(log.end());
+        assertThat(isFitToVote(own)).isTrue();
     }
 
     @Test
