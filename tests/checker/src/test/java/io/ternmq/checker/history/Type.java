@@ -4,8 +4,8 @@ package io.ternmq.checker.history;
 public enum Type {
     /** The value is the retention time in microseconds, or 0 for no expiry. The key lists the topic's traits. */
     CREATE_TOPIC,
-    /** Adds partitions to the topic. */
-    EXTEND_TOPIC,
+    /** Changes the partition count of the topic. */
+    SET_PARTITIONS,
     /** Deletes the topic with its messages. */
     DELETE_TOPIC,
     /** Deletes the topic's messages. */

@@ -37,10 +37,10 @@ final class OrderRules {
         });
     }
 
-    /** A key changes its partition only at the moment when the topic is extended. */
+    /** A key changes its partition only at the moment when the partition count changes. */
     private static boolean mayHaveMoved(History history, Operation earlier, Operation later) {
-        return history.ofTopic(Type.EXTEND_TOPIC, later.topic()).stream()
-                .anyMatch(extension -> extension.overlaps(earlier.startMicros(), later.endMicros()));
+        return history.ofTopic(Type.SET_PARTITIONS, later.topic()).stream()
+                .anyMatch(change -> change.overlaps(earlier.startMicros(), later.endMicros()));
     }
 
     static Stream<Violation> deliveryOrder(History history) {

@@ -148,10 +148,10 @@ class RuleTest {
                         Rule.STORED_ORDER,
                         "a key moves after its topic was extended",
                         s -> s.sendKeyed("a", OK)
-                                .add(Type.EXTEND_TOPIC, OK)
+                                .add(Type.SET_PARTITIONS, OK)
                                 .sendKeyed("b", OK)
                                 .readEachInOwnPartition("a", "b"),
-                        s -> s.add(Type.EXTEND_TOPIC, OK)
+                        s -> s.add(Type.SET_PARTITIONS, OK)
                                 .sendKeyed("a", OK)
                                 .sendKeyed("b", OK)
                                 .readEachInOwnPartition("a", "b")),

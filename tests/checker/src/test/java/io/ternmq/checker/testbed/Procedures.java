@@ -145,7 +145,7 @@ public final class Procedures {
         String byCommand = topics.get(random.nextInt(topics.size()));
         for (String topic : topics) {
             Recorder.Call call = testbed.recorder()
-                    .invoke(Operation.of("run", Type.EXTEND_TOPIC).topic(topic));
+                    .invoke(Operation.of("run", Type.SET_PARTITIONS).topic(topic));
             Testbed.insist(
                     "extend " + topic,
                     () -> target.setPartitions(

@@ -215,6 +215,8 @@ public final class Application {
     private void startJavaOnly() {
         repeat("bulk", java, 120, Senders::bulk);
         repeat("until-consumed", java, 1_000, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
+        repeat("repartitioned", java, 400, actor -> Senders.ordered(actor, Topics.REPARTITIONED));
+        subscribe(java, Topics.repartitioned());
         for (String topic :
                 List.of(Topics.BULK, Topics.DELAYED, Topics.TRANSACTIONS, Topics.DEDUPLICATED, Topics.UNTIL_CONSUMED)) {
             subscribe(java, Topics.group(topic + "-consumer", topic, Trait.FROM_EARLIEST));
@@ -239,6 +241,11 @@ public final class Application {
             Senders.plain(actor, Topics.EXPIRING);
             boolean unused = actor.random.nextInt(4) == 0
                     && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
+        });
+        repeat("partition-count", java, 8_000, actor -> {
+            if (Phase.UPGRADED.hasBegun(settings.directory())) { // the released version lets messages overtake
+                PartitionCountWorkload.step(actor, java.api().admin());
+            }
         });
         Actor operator = actor("operator", java);
         Loop.forever("dead letters", () -> {

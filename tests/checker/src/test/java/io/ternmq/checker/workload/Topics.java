@@ -26,6 +26,7 @@ final class Topics {
     static final String DEDUPLICATED = "deduplicated";
     static final String UNTIL_CONSUMED = "until-consumed";
     static final String EXPIRING = "expiring";
+    static final String REPARTITIONED = "repartitioned";
 
     static final int FEW_ATTEMPTS = 3;
     private static final int MANY_ATTEMPTS = 1_000;
@@ -39,7 +40,7 @@ final class Topics {
 
     /** Returns the topics that keep all their messages. */
     List<String> permanent() {
-        var topics = new ArrayList<>(List.of(PLAIN, BULK, DELAYED, TRANSACTIONS, DEDUPLICATED));
+        var topics = new ArrayList<>(List.of(PLAIN, BULK, DELAYED, TRANSACTIONS, DEDUPLICATED, REPARTITIONED));
         protocols.forEach(protocol -> topics.add(ordered(protocol).topic()));
         failingGroups().forEach(group -> topics.add(group.topic()));
         return topics;
@@ -64,6 +65,10 @@ final class Topics {
         Set<Trait> traits = traits(protocol);
         traits.add(Trait.ORDERED);
         return new Group(protocol.name("ordered"), protocol.name("ordered"), MANY_ATTEMPTS, traits);
+    }
+
+    static Group repartitioned() {
+        return group(REPARTITIONED, REPARTITIONED, Trait.FROM_EARLIEST, Trait.ORDERED);
     }
 
     static Group failing(Protocol protocol) {
@@ -95,6 +100,7 @@ final class Topics {
                 Duration.ZERO);
         create(actor, client, EXPIRING, Map.of("retention.time", RETENTION.toSeconds() + "s"), Set.of(), RETENTION);
         var groups = new ArrayList<>(failingGroups());
+        groups.add(repartitioned());
         protocols.stream()
                 .filter(protocol -> protocol != Protocol.MQTT)
                 .forEach(protocol -> groups.addAll(List.of(plain(protocol), ordered(protocol))));
@@ -112,7 +118,7 @@ final class Topics {
 
     /** Some clients cannot follow a key that moves. Their ordered topics show instead that a new shard moves no key. */
     private static boolean isExtensible(String topic) {
-        return Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
+        return !topic.equals(REPARTITIONED) && Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
                 .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
     }
 
