@@ -33,7 +33,7 @@ public record TopicView(
         return new TopicView(
                 name,
                 purpose,
-                partitions,
+                partitions == 0 ? other.partitions : partitions,
                 messages + other.messages,
                 bytes + other.bytes,
                 sentPerSecond + other.sentPerSecond,

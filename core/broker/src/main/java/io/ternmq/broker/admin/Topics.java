@@ -80,7 +80,12 @@ public final class Topics implements TopicAdmin {
             case MESSAGES -> Page.byValue(topics, shard::messageCount, Topic::name, page);
             case WAITING -> Page.byValue(topics, topic -> waiting.ofTopic(topic.name()), Topic::name, page);
         };
-        return found.map(topic -> view(topic, waiting));
+        return found.map(
+                topic -> view(topic, isInOtherShards(topic) ? 0 : topic.config().readQueues(), waiting));
+    }
+
+    private boolean isInOtherShards(Topic topic) {
+        return shard.broker().isOutsidePartitionMap(topic.name()) && shard.messageCount(topic) == 0;
     }
 
     @Override
@@ -110,7 +115,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public Page<PartitionView> partitions(String name, Page.Request page) {
         Topic topic = shard.topic(name);
-        if (shard.broker().isOutsidePartitionMap(name) && shard.messageCount(topic) == 0) {
+        if (isInOtherShards(topic)) {
             return new Page<>(List.of(), null);
         }
         int from = page.after().isEmpty() ? 0 : lastPartition(page.after(), topic) + 1;
@@ -354,6 +359,10 @@ public final class Topics implements TopicAdmin {
     }
 
     private TopicView view(Topic topic, Backlog.Snapshot waiting) {
+        return view(topic, topic.config().readQueues(), waiting);
+    }
+
+    private TopicView view(Topic topic, int partitions, Backlog.Snapshot waiting) {
         TopicConfig config = topic.config();
         Meter.Windows sent = sent(topic);
         List<Backlog.Lag> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
@@ -361,7 +370,7 @@ public final class Topics implements TopicAdmin {
         return new TopicView(
                 topic.name(),
                 purpose(topic.name()),
-                config.readQueues(),
+                partitions,
                 shard.messageCount(topic),
                 bytes(topic, queueId -> 0),
                 sent.minute().messagesPerSecond(),
