@@ -96,6 +96,11 @@ record BackupManifest(
             return bases.stream().mapToLong(StoredBase::timeMs).min().orElseThrow();
         }
 
+        /** Returns whether the image begins with the first entry that the log ever had. */
+        boolean isFromCreation() {
+            return bases.get(0).position == 0 && bases.get(0).startPosition == 0;
+        }
+
         Stream<BackupPiece> pieces() {
             return Stream.concat(bases.stream().flatMap(base -> base.pieces.stream()), log.stream());
         }
@@ -182,10 +187,16 @@ record BackupManifest(
      * such time exists.
      */
     long earliestMs() {
-        return shards.stream()
-                .mapToLong(shard -> shard.clock.clockMs(shard.earliestMs()))
+        return IntStream.range(0, shards.size())
+                .mapToLong(number -> shards.get(number).clock.clockMs(earliestLogMs(number)))
                 .max()
                 .orElseThrow();
+    }
+
+    /** Returns the earliest log time to which a shard can be restored. An added shard was empty before its creation. */
+    long earliestLogMs(int number) {
+        ShardImage shard = shards.get(number);
+        return number > 0 && shard.isFromCreation() ? 0 : shard.earliestMs();
     }
 
     Stream<BackupPiece> pieces() {

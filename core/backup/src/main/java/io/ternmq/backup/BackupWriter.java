@@ -182,7 +182,7 @@ public final class BackupWriter {
     }
 
     /**
-     * Returns the history's newest readable backup, if it has the same number of shards.
+     * Returns the history's newest readable backup, unless it has more shards.
      *
      * @throws IOException if the store belongs to another server. A server that has lost its disk would otherwise bury
      *     the backups of its data under empty ones.
@@ -194,7 +194,7 @@ public final class BackupWriter {
             try {
                 BackupManifest manifest = BackupManifest.read(store, id);
                 if (manifest.history().equals(history)) {
-                    return manifest.shards().size() == shardCount ? manifest : null;
+                    return manifest.shards().size() <= shardCount ? manifest : null;
                 }
                 others.add(manifest.history());
             } catch (IOException unreadable) {

@@ -20,6 +20,8 @@ import io.ternmq.protocol.BufferAccess;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.AddedShard;
+import io.ternmq.shard.catalog.Catalog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,6 +65,7 @@ public final class Restore {
     private boolean keepsSchedules = true;
     private boolean hasSilence;
     private long doneBytes;
+    private int shardCount;
 
     /**
      * How to restore.
@@ -94,6 +97,7 @@ public final class Restore {
         this.store = store;
         this.point = point;
         this.manifest = point.manifest();
+        this.shardCount = point.usedShardCount();
         this.history = manifest.history().onTimeline(point.nextTimeline());
         this.warnings = new ArrayList<>(point.warnings());
     }
@@ -122,6 +126,11 @@ public final class Restore {
 
     public BackupSummary backup() {
         return manifest.summary(store, false);
+    }
+
+    /** Returns the number of shards at the restore point. It is final once {@link #into} has returned. */
+    public int shardCount() {
+        return shardCount;
     }
 
     /** Returns the name of the history that begins with this restore. */
@@ -205,7 +214,7 @@ public final class Restore {
         BufferAccess.open();
         root.fsync();
         List<String> missing = new ArrayList<>();
-        for (int number = 0; number < manifest.shards().size(); number++) {
+        for (int number = 0; number < shardCount; number++) {
             LogDirectory node = number == 0 ? root : root.child(SHARDS).child(Integer.toString(number));
             boolean isDamaged = assemble(number, node.child(SHARD), options.progress);
             for (String loss : open(number, node.child(SHARD), options, isDamaged)) {
@@ -315,6 +324,11 @@ public final class Restore {
                 ShardSettings.of(settings, ShardSettings.Flush.SYNC), directory, options.clock, ShardListener.NO_OP)) {
             CommitLog log = opened.log();
             opened.publishAll();
+            if (number == 0) {
+                // The metadata can name a shard shortly before that shard's first entry.
+                shardCount =
+                        Math.max(shardCount, Math.min(manifest.shards().size(), namedShardCount(opened.catalog())));
+            }
             List<String> missing = List.of();
             if (isDamaged || log.corruptionCount() > 0 || log.readOnlyReason() != null) {
                 requireSalvage("The backup lacks a part of the log of shard " + number);
@@ -336,5 +350,10 @@ public final class Restore {
         } catch (LogFailedException | UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private static int namedShardCount(Catalog metadata) {
+        AddedShard added = AddedShard.of(metadata);
+        return Math.max(metadata.shardCount(), added == null ? 0 : added.number() + 1);
     }
 }

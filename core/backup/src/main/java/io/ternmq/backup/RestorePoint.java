@@ -97,25 +97,43 @@ record RestorePoint(BackupManifest manifest, List<Long> logTimesMs, int nextTime
             throws IOException {
         boolean isLater = true;
         for (int i = candidates.size() - 1; i >= 0; i--) {
-            List<ShardImage> shards = candidates.get(i).shards();
-            List<Long> timesMs = logTimesMs(candidates.get(i), ofHistory, request);
+            BackupManifest backup = candidates.get(i);
+            List<ShardImage> shards = backup.shards();
+            List<Long> timesMs = logTimesMs(backup, ofHistory, request);
             if (IntStream.range(0, shards.size())
                     .allMatch(
                             number -> timesMs.get(number) <= shards.get(number).timeMs())) {
                 isLater = false;
                 if (IntStream.range(0, shards.size())
-                        .allMatch(number ->
-                                timesMs.get(number) >= shards.get(number).earliestMs())) {
-                    return candidates.get(i);
+                        .allMatch(number -> timesMs.get(number) >= backup.earliestLogMs(number))) {
+                    return backup;
                 }
             }
         }
         String expected = isLater && unreadable.isEmpty()
                 ? "at most " + Instant.ofEpochMilli(candidates.get(0).timeMs())
                         + ", the time of the last backup; if the server still" + " runs, take another backup first"
-                : "a time that a backup covers, as 'tern backup list' shows"
+                : "a time that a backup covers, at the earliest " + Instant.ofEpochMilli(earliestMs(candidates))
+                        + "; 'tern backup list' shows the ranges"
                         + unreadable.stream().map(e -> "; " + e.getMessage()).collect(Collectors.joining());
         throw new IOException("time: " + Instant.ofEpochMilli(request.untilMs()) + " (expected: " + expected + ")");
+    }
+
+    private static long earliestMs(List<BackupManifest> backups) {
+        return backups.stream()
+                .mapToLong(backup -> Math.min(backup.earliestMs(), backup.timeMs()))
+                .min()
+                .orElseThrow();
+    }
+
+    /** Returns the number of shards up to the last one whose log has an entry until the restore point. */
+    int usedShardCount() {
+        int count = manifest.shards().size();
+        while (count > 1
+                && logTimesMs.get(count - 1) < manifest.shards().get(count - 1).earliestMs()) {
+            count--;
+        }
+        return count;
     }
 
     /** Converts the time with the newest record of the clock, since only a later backup knows that it was corrected. */
@@ -126,7 +144,7 @@ record RestorePoint(BackupManifest manifest, List<Long> logTimesMs, int nextTime
             int number = i;
             ShardImage shard = ofHistory.stream()
                     .filter(other -> other.series().equals(backup.series())
-                            && other.shards().size() == backup.shards().size())
+                            && other.shards().size() > number)
                     .map(other -> other.shards().get(number))
                     .filter(image -> !image.clock().hasForgotten(request.untilMs()))
                     .findFirst()

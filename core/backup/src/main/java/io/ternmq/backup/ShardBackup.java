@@ -137,11 +137,14 @@ final class ShardBackup {
         keyFingerprint = log.keyFingerprint();
         isSourceOutdated = log.clock() == null;
         long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
-        ShardImage before = previous == null ? null : previous.shards().get(number);
+        boolean isAdded = previous != null && number >= previous.shards().size();
+        ShardImage before =
+                previous == null || isAdded ? null : previous.shards().get(number);
         boolean isSameLog = before != null && before.logId() == log.logId();
         ShardImage shared = before != null && isSameLog && has(log, before.tail()) ? before : null;
-        continuesPrevious =
-                shared != null || (before != null && isSameLog && before.tail().position() < start);
+        continuesPrevious = isAdded
+                || shared != null
+                || (before != null && isSameLog && before.tail().position() < start);
         if (!has(log, copiedTail)) {
             copied.clear();
             copiedTail = Tail.NONE;

@@ -183,10 +183,9 @@ final class RestoreCommand extends QueueCommand {
                 long holdUntilMs = context.clock().time() + HOLD_MAX.toMillis();
                 Map<String, Object> fields =
                         fields(restore, time, write(restore.withoutSchedules(), scratch, new byte[0], holdUntilMs));
-                TopicRecovery.Result result =
-                        recovery.from(IntStream.range(0, restore.backup().shards())
-                                .mapToObj(number -> Restore.shardDirectory(scratch, number))
-                                .toList());
+                TopicRecovery.Result result = recovery.from(IntStream.range(0, restore.shardCount())
+                        .mapToObj(number -> Restore.shardDirectory(scratch, number))
+                        .toList());
                 fields.put("topic", target);
                 fields.put("messages", result.messages());
                 fields.put("missing", result.missing());
@@ -195,6 +194,12 @@ final class RestoreCommand extends QueueCommand {
                         "Topic " + target + " has " + (result.messages() - result.missing()) + " of the "
                                 + result.messages() + " messages that " + name + " had at " + time + ", from backup "
                                 + restore.backup().id());
+                if (!common.json()) {
+                    context.out()
+                            .println(
+                                    "Offsets are not recovered. To let a group consume these messages, run: tern group reset"
+                                            + " GROUP --topic " + target + " --to earliest");
+                }
                 return result.missing() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
             } finally {
                 Restore.deleteTree(scratch);
@@ -207,7 +212,7 @@ final class RestoreCommand extends QueueCommand {
         fields.put("backup", restore.backup().id());
         fields.put("history", String.valueOf(restore.backup().history()));
         fields.put("until", time.toString());
-        fields.put("shards", restore.backup().shards());
+        fields.put("shards", restore.shardCount());
         fields.put("corruption", missing);
         fields.put("warnings", restore.warnings());
         return fields;

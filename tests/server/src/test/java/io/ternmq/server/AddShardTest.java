@@ -14,12 +14,14 @@ import io.ternmq.TernMQ;
 import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.server.cli.CommandRun;
 import io.ternmq.server.settings.ServerConfig;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -356,6 +358,62 @@ class AddShardTest {
         try (TernMQ mq = open(1)) {
             assertThat(readOrders(mq, KEYS + 1)).hasSize(KEYS + 1).contains("extended 0");
         }
+    }
+
+    /** The cluster is restored to the moment when its metadata names the shard, whose log is still empty. */
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 2"})
+    void backupsContinueAcrossAnAdditionAndRestoreATimeBeforeIt(int nodes, int restoredShards) throws Exception {
+        String backups = folder.resolve("backups").toString();
+        found(nodes, 0);
+        String address = "127.0.0.1:" + ports.get(0);
+        var tern = new CommandRun();
+        Map<String, Partition> partitions;
+        Instant beforeAddition;
+        try (TernMQ mq = open(0)) {
+            mq.admin().putTopic("orders", 2);
+            assertThat(tern.run("backup", backups, "--connect", address))
+                    .as(tern::err)
+                    .isZero();
+            partitions = sendToEachKey(mq.producer().timeout(PATIENCE).open(), 0);
+            beforeAddition = Instant.now().plusMillis(1);
+            patiently().until(() -> Instant.now().isAfter(beforeAddition));
+            assertThat(mq.admin().addShard(2)).isTrue();
+            mq.admin().putTopic("spread", 3);
+        }
+        awaitTopicOnSecondShard(0, "spread", "later");
+        assertThat(tern.run("topic", "list", "--connect", address)).isZero();
+        assertThat(tern.out()).containsPattern("orders +2 ").containsPattern("spread +6 ");
+        assertThat(tern.run("backup", backups, "--keep", "1", "--connect", address))
+                .as(tern::err)
+                .isZero();
+        File[] manifests = new File(backups).listFiles(file -> file.getName().endsWith(".manifest"));
+        assertThat(manifests).hasSize(1);
+        IntStream.range(0, nodes).forEach(this::stop);
+
+        Instant until = nodes == 1
+                ? beforeAddition
+                : firstEntryOfLastShard(manifests[0]).minusMillis(1);
+        String restored = data(nodes).toString();
+        assertThat(tern.run("restore", backups, "--data", restored, "--until", until.toString(), "--json"))
+                .as(tern::err)
+                .isZero();
+        assertThat(tern.out()).contains("\"shards\":" + restoredShards, "\"warnings\":[]");
+        isCluster = false;
+        start(nodes);
+        try (TernMQ mq = open(nodes)) {
+            assertThat(readOrders(mq, KEYS)).hasSize(KEYS);
+            assertThat(mq.admin().topic("spread")).isEmpty();
+            assertThat(sendToEachKey(mq.producer().timeout(PATIENCE).open(), 1)).isEqualTo(partitions);
+            assertThat(mq.admin().addShard(restoredShards + 1)).isTrue();
+        }
+    }
+
+    private static Instant firstEntryOfLastShard(File manifest) throws IOException {
+        String base = "base 0 0 ";
+        String text = Files.readString(manifest.toPath());
+        int at = text.lastIndexOf(base) + base.length();
+        return Instant.ofEpochMilli(Long.parseLong(text.substring(at, text.indexOf('\n', at))));
     }
 
     @Test
