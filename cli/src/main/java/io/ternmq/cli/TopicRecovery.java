@@ -7,6 +7,7 @@ import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.QueueCopy;
 import io.ternmq.cli.copy.TopicAppend;
+import io.ternmq.cli.text.NearestWord;
 import io.ternmq.runtime.EngineMQ;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,11 +66,7 @@ public final class TopicRecovery implements AutoCloseable {
                 var endpoint = new CopyEndpoint(EngineMQ.engineOf(source), timeout, false);
                 sources.add(new TopicAppend.Source(QueueCopy.source(endpoint, null), endpoint));
             }
-            if (sources.stream()
-                    .noneMatch(source -> source.catalog().topics().containsKey(NameEscaping.escape(topic)))) {
-                throw new InvalidRequestException("the backup has no topic '" + topic + "' at the restore point;"
-                        + " if it was deleted, pass --until with a time before the deletion");
-            }
+            requireTopic(sources);
             CopyCount count = new TopicAppend(
                             sources,
                             target,
@@ -80,6 +77,21 @@ public final class TopicRecovery implements AutoCloseable {
             return new Result(count.source(), count.source() - count.target());
         } finally {
             opened.forEach(TernMQ::close);
+        }
+    }
+
+    private void requireTopic(List<TopicAppend.Source> sources) {
+        List<String> known = sources.stream()
+                .flatMap(source -> source.catalog().topics().keySet().stream())
+                .map(NameEscaping::unescape)
+                .toList();
+        if (!known.contains(topic)) {
+            String suggestion = NearestWord.of(topic, known)
+                    .map(nearest -> " (did you mean '" + nearest + "'?)")
+                    .orElse("");
+            throw new InvalidRequestException("the backup has no topic '" + topic + "' at the restore point"
+                    + suggestion + "; if it was deleted, pass --until with a time at least a second before the"
+                    + " deletion, which 'tern audit' shows");
         }
     }
 

@@ -80,10 +80,10 @@ public final class TopicAppend {
         var definitions = new DefinitionCopy(to, notices);
         Optional<TopicView> existing =
                 to.topics().stream().filter(view -> view.name().equals(target)).findFirst();
+        List<Partition> all = having.stream()
+                .flatMap(source -> source.catalog.partitions(topic).stream())
+                .toList();
         if (existing.isEmpty()) {
-            List<Partition> all = having.stream()
-                    .flatMap(source -> source.catalog.partitions(topic).stream())
-                    .toList();
             PartitionLayout unused = definitions.layOut(target, settings, all, false);
             isCreated = true;
         }
@@ -106,6 +106,10 @@ public final class TopicAppend {
             definitions.set(target, settings);
         } else {
             definitions.reportDifferences(target, settings, effective);
+            if (targets.size() < all.size()) {
+                notices.accept("topic '" + NameEscaping.unescape(target) + "' has " + targets.size()
+                        + " partitions, but had " + all.size() + " in the source; change it with 'tern topic set'");
+            }
         }
         if (missingCount > 0) {
             notices.accept(missingCount + " messages are not in the target, whose deduplication or retention may have"

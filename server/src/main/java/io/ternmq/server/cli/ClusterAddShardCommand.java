@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.ServerOptions;
@@ -35,6 +36,15 @@ final class ClusterAddShardCommand extends LeafCommand {
 
     @Override
     public Integer call() throws IOException {
+        try {
+            return add();
+        } catch (OutcomeUnknownException e) {
+            throw new OutcomeUnknownException(
+                    e.getMessage() + "; the shard may have been added, and it is safe to repeat the command", e);
+        }
+    }
+
+    private int add() throws IOException {
         return server.administerAndWait(context, ShardAddition.LEADER_WAIT, admin -> {
             boolean isAdded = admin.cluster().addShard(shards);
             return printResult(

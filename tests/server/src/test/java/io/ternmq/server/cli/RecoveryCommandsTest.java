@@ -61,14 +61,18 @@ class RecoveryCommandsTest {
             tern.succeed("backup " + backups);
             tern.fail("restore " + backups + " --topic orders --work-dir " + folder);
             assertThat(tern.err()).contains("has no topic 'orders'", "before the deletion");
-            mq.admin().putTopic("orders", 3);
+            tern.fail(restore.replace("--topic orders", "--topic ordres"));
+            assertThat(tern.err()).contains("did you mean 'orders'?");
+            mq.admin().putTopic("orders", 1);
             tern.succeed("pub orders --body new");
             tern.succeed("backup " + backups);
 
             tern.succeed(restore);
             tern.succeed(restore);
             assertThat(tern.out()).contains("\"messages\":21", "\"missing\":0");
-            assertThat(tern.err()).contains("retention.time is not set, but was 365d");
+            assertThat(tern.err())
+                    .contains("retention.time is not set, but was 365d")
+                    .contains("has " + shards + " partitions, but had " + 2 * shards);
             assertThat(mq.admin().topic("orders").orElseThrow().messages()).isEqualTo(21);
             tern.succeed("timer list orders");
             assertThat(tern.out().lines().filter(line -> line.contains("orders")))
