@@ -13,6 +13,7 @@ import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.node.FindConsumedTopics;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
@@ -64,7 +65,7 @@ public final class NodeServices implements AutoCloseable {
         node.setProxyProtocol(plan.proxyProtocol(node::timeMs));
         this.messaging = new Messaging(node);
         Messaging.register(node);
-        node.register(FindOtherGroups.class);
+        node.register(FindOtherGroups.class, FindConsumedTopics.class);
         PubSub.register(messaging);
         CoordinatedGroups.register(messaging);
         Tunnels.register(node);

@@ -9,6 +9,7 @@ import io.ternmq.broker.admin.ShardCountRecorder;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.http.api.InitialDefinitions;
+import io.ternmq.node.FindConsumedTopics;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
@@ -76,6 +77,7 @@ public final class ShardServer implements AutoCloseable {
             closers.push(broker::close);
             broker.setReplicas(cluster.replicas());
             broker.setPeerShards(cluster.otherShards());
+            broker.setPeerConsumption(FindConsumedTopics.peersOf(runtime.node(), plan.number()));
             broker.setLocalReplicas(cluster.copies());
             broker.setClusterAdmin(cluster.operations());
             return new ShardServer(runtime, plan, broker, cluster, closers);

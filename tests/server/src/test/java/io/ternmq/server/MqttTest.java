@@ -109,6 +109,11 @@ class MqttTest {
                                     .path("lagMessages")
                                     .asLong(-1))
                             .isZero());
+            await().atMost(PATIENCE)
+                    .until(() -> !api.get("groups/TERN_MQTT").get("topics").isEmpty());
+            assertThat(api.get("groups/TERN_MQTT").findValuesAsText("broker"))
+                    .as("the other shards are read by log position, not by offset")
+                    .doesNotContain("broker-a-shard-1");
             sharing.destroyForcibly();
         }
     }

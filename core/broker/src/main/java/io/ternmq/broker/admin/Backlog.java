@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +28,14 @@ public final class Backlog {
     private static final int AGE_COST_FACTOR = 20;
 
     private final ShardAccess shard;
+    private final PeerGroupTopics peers;
     private final StoreTimeCache storeTimeCache;
     private final IndexEntries entry = new IndexEntries(1);
     private @Nullable Snapshot snapshot;
 
     Backlog(ShardAccess shard) {
         this.shard = shard;
+        this.peers = new PeerGroupTopics(shard.broker());
         this.storeTimeCache = new StoreTimeCache(shard.reader());
     }
 
@@ -84,21 +87,26 @@ public final class Backlog {
 
     /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
     public synchronized Snapshot recent() {
-        long nowMs = shard.timeMs();
-        if (snapshot == null || nowMs >= snapshot.freshUntilMs) {
-            List<Lag> lags = lags();
+        if (snapshot == null || shard.timeMs() >= snapshot.freshUntilMs) {
+            Map<String, Set<String>> elsewhere = peers.ofAllGroups();
+            long startMs = shard.timeMs(); // waiting for a slow shard is no reason to cache the result for longer
+            List<Lag> lags = lags(elsewhere);
             long doneMs = shard.timeMs();
             snapshot = new Snapshot(
                     lags,
                     lags.stream().collect(Collectors.groupingBy(Lag::topic)),
                     lags.stream().collect(Collectors.groupingBy(Lag::group)),
-                    doneMs + Math.max(AGE_MS_MAX, AGE_COST_FACTOR * (doneMs - nowMs)));
+                    doneMs + Math.max(AGE_MS_MAX, AGE_COST_FACTOR * (doneMs - startMs)));
         }
         return snapshot;
     }
 
-    /** Returns one row per group and topic with committed offsets, in no particular order. */
-    public synchronized List<Lag> lags() {
+    /** Returns one row per group and topic with committed offsets in any shard, in no particular order. */
+    public List<Lag> lags() {
+        return lags(peers.ofAllGroups());
+    }
+
+    private synchronized List<Lag> lags(Map<String, Set<String>> elsewhere) {
         storeTimeCache.beginRound();
         Map<QueueRef, Leased> leased = shard.query(Backlog::leased);
         List<Lag> lags = new ArrayList<>();
@@ -115,6 +123,15 @@ public final class Backlog {
                         }
                     }));
         }
+        Map<String, Set<String>> polled = lags.stream()
+                .filter(lag -> elsewhere.containsKey(lag.group()))
+                .collect(Collectors.groupingBy(Lag::group, Collectors.mapping(Lag::topic, Collectors.toSet())));
+        elsewhere.forEach((group, topics) -> topics.forEach(name -> {
+            Topic topic = shard.catalog().topic(name);
+            if (topic != null && !polled.getOrDefault(group, Set.of()).contains(name)) {
+                lags.add(lag(group, topic, new long[0], leased));
+            }
+        }));
         return lags;
     }
 

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
@@ -42,18 +44,20 @@ public final class Groups implements GroupAdmin {
     private final Members clients;
     private final Backlog backlog;
     private final Consumption consumption;
+    private final PeerGroupTopics peers;
 
     Groups(ShardAccess shard, Backlog backlog, Members clients) {
         this.shard = shard;
         this.clients = clients;
         this.backlog = backlog;
         this.consumption = new Consumption(shard);
+        this.peers = new PeerGroupTopics(shard.broker());
     }
 
     @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
         String part = text.toLowerCase(Locale.ROOT);
-        Collection<GroupConfig> groups = shard.visibleGroups()
+        Collection<GroupConfig> groups = Stream.concat(shard.visibleGroups(), absentGroupsWithLag())
                 .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
                 .toList();
         Page<GroupConfig> found = switch (sort) {
@@ -63,12 +67,30 @@ public final class Groups implements GroupAdmin {
                 yield Page.byValue(groups, group -> snapshot.ofGroup(group.name()), GroupConfig::name, page);
             }
         };
-        return found.map(group -> view(group, false));
+        Map<String, Set<String>> elsewhere =
+                peers.of(found.items().stream().map(GroupConfig::name).toList());
+        return found.map(group -> view(group, elsewhere, false));
+    }
+
+    /** Returns the visible groups that this shard lacks, although they consume one of its topics. */
+    private Stream<GroupConfig> absentGroupsWithLag() {
+        Map<String, GroupConfig> absent = peers.absentGroups();
+        absent.keySet().removeIf(name -> !shard.principal().mayViewGroup(name));
+        Set<String> consuming = peers.of(absent.keySet()).keySet();
+        return absent.values().stream().filter(group -> consuming.contains(group.name()));
     }
 
     @Override
     public GroupView get(String name) {
-        return view(shard.group(name), true);
+        GroupConfig group = shard.findGroup(name);
+        Map<String, Set<String>> elsewhere = peers.of(List.of(name));
+        if (group == null && elsewhere.containsKey(name)) {
+            group = peers.absentGroups().get(name);
+        }
+        if (group == null) {
+            throw AdminErrors.unknownGroup(name);
+        }
+        return view(group, elsewhere, true);
     }
 
     public boolean exists(String name) {
@@ -175,7 +197,7 @@ public final class Groups implements GroupAdmin {
                 base.notifyMembers(),
                 attributes,
                 change.retryDelays() == null ? base.retryPolicy() : policy(change.retryDelays()));
-        return view(put(config), true);
+        return view(put(config), peers.of(List.of(name)), true);
     }
 
     /**
@@ -204,7 +226,8 @@ public final class Groups implements GroupAdmin {
                 : shard.changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
-    private GroupView view(GroupConfig group, boolean withPartitions) {
+    /** @param elsewhere the topics that groups consume in other shards */
+    private GroupView view(GroupConfig group, Map<String, Set<String>> elsewhere, boolean withPartitions) {
         ConsumerGroupView members = shard.membership().consumers(group.name());
         Map<String, String> filters = new HashMap<>();
         if (members != null) {
@@ -214,7 +237,10 @@ public final class Groups implements GroupAdmin {
         owners.keySet().forEach(topic -> filters.putIfAbsent(topic, TopicSubscription.EVERYTHING));
         Map<String, TopicProgress> topics = new TreeMap<>();
         filters.keySet().removeIf(topic -> !shard.principal().mayViewTopic(topic));
-        List<String> visible = consumption.topics(group.name()).stream()
+        List<String> visible = Stream.concat(
+                        consumption.topics(group.name()).stream(),
+                        elsewhere.getOrDefault(group.name(), Set.of()).stream())
+                .distinct()
                 .filter(shard.principal()::mayViewTopic)
                 .toList();
         consumption.of(group.name(), visible).stream()

@@ -59,6 +59,7 @@ public final class Broker implements AutoCloseable {
     private volatile Cluster cluster = Cluster.NONE;
     private volatile Supplier<List<PeerShard>> peerShards = List::of;
     private volatile @Nullable RecentPeers recentPeers;
+    private volatile PeerConsumption peerConsumption = PeerConsumption.NONE;
     private volatile Supplier<List<PeerShardReader>> localReplicas = List::of;
 
     /**
@@ -184,6 +185,14 @@ public final class Broker implements AutoCloseable {
     /** Returns the cluster's other shards, ordered by number; empty if there is only one shard. */
     public List<PeerShard> peerShards() {
         return peerShards.get();
+    }
+
+    public void setPeerConsumption(PeerConsumption newPeerConsumption) {
+        peerConsumption = newPeerConsumption;
+    }
+
+    public PeerConsumption peerConsumption() {
+        return peerConsumption;
     }
 
     public void setLocalReplicas(Supplier<List<PeerShardReader>> newLocalReplicas) {

@@ -12,8 +12,12 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.EpochClock;
 
 /** Computes consumer lag. Thread-safe. */
@@ -36,20 +40,26 @@ public final class Lags {
     /** Returns a group's lag on a topic; zero if either does not exist. */
     public CompletableFuture<Lag> find(String group, String topic) {
         return routes.readable(topic)
-                .thenCompose(
-                        partitions -> Futures.results(partitions.stream().map(partition -> find(group, partition))))
+                .thenCompose(partitions -> Futures.results(
+                                partitions.stream().map(partition -> offsetClient.committed(group, partition)))
+                        .thenCompose(offsets -> find(group, partitions, offsets)));
+    }
+
+    private CompletableFuture<Lag> find(String group, List<Partition> partitions, List<OptionalLong> offsets) {
+        CompletableFuture<Boolean> exists = offsets.stream().anyMatch(OptionalLong::isPresent)
+                ? CompletableFuture.completedFuture(true)
+                : existsAtAnyBroker(group, partitions);
+        return exists.thenCompose(found -> Futures.results(IntStream.range(0, found ? partitions.size() : 0)
+                        .mapToObj(i -> lag(partitions.get(i), offsets.get(i)))))
                 .thenApply(lags -> lags.stream().reduce(Lag.NONE, Lag::plus));
     }
 
-    private CompletableFuture<Lag> find(String group, Partition partition) {
-        return offsetClient.committed(group, partition).thenCompose(committed -> {
-            if (committed.isPresent()) {
-                return lag(partition, committed);
-            }
-            return exists(group, partition)
-                    .thenCompose(
-                            exists -> exists ? lag(partition, committed) : CompletableFuture.completedFuture(Lag.NONE));
-        });
+    /** An auto-created group exists only at the brokers that its consumers have polled so far. */
+    private CompletableFuture<Boolean> existsAtAnyBroker(String group, List<Partition> partitions) {
+        Map<String, Partition> byBroker = new HashMap<>();
+        partitions.forEach(partition -> byBroker.putIfAbsent(partition.broker(), partition));
+        return Futures.results(byBroker.values().stream().map(partition -> exists(group, partition)))
+                .thenApply(results -> results.contains(true));
     }
 
     private CompletableFuture<Boolean> exists(String group, Partition partition) {
