@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import apache.rocketmq.v2.MessageType;
+import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.server.ServerFixture;
@@ -67,6 +68,19 @@ class ClientCommandsTest {
         tern.succeed("topic create typed --queues 3 --type Delay");
         assertThat(tern.out()).isEqualTo("topic typed has 3 queues for delay messages\n");
         assertThat(routes.takenBy("typed")).containsExactly(MessageType.DELAY);
+    }
+
+    @Test
+    void reportsTheQueueCountAfterAShrink() {
+        DatabaseCommandsTest.reportsTheQueueCountAfterAShrink(tern);
+
+        // The Java client keeps the removed queues readable by lowering only the number of write queues.
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.admin().putTopic("shrunk-in-java", 8);
+            mq.admin().putTopic("shrunk-in-java", 4);
+        }
+        tern.succeed("topic set shrunk-in-java --queues 8");
+        assertThat(tern.out()).isEqualTo("topic shrunk-in-java: queues 4 -> 8\n");
     }
 
     @Test

@@ -53,9 +53,21 @@ class DatabaseCommandsTest {
         reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);
         sendsWithAPriorityAndAnId(tern);
+        reportsTheQueueCountAfterAShrink(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
         assertThat(tern.err()).contains("topic 'orders' does not exist");
+    }
+
+    static void reportsTheQueueCountAfterAShrink(ServerCommands tern) {
+        tern.succeed("topic create shrunk --queues 8");
+        tern.succeed("topic set shrunk --queues 4");
+        assertThat(tern.out()).isEqualTo("topic shrunk: queues 8 -> 4\n");
+        tern.succeed("topic set shrunk --queues 4");
+        assertThat(tern.out()).isEqualTo("topic shrunk: nothing changed\n");
+        tern.succeed("topic set shrunk --queues 8");
+        assertThat(tern.out()).isEqualTo("topic shrunk: queues 4 -> 8\n");
+        tern.succeed("topic delete shrunk");
     }
 
     static void sendsWithAPriorityAndAnId(ServerCommands tern) {
