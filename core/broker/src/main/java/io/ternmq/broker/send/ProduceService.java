@@ -24,6 +24,7 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ExactPartitions;
 import io.ternmq.shard.command.StateCommands;
@@ -129,28 +130,34 @@ public final class ProduceService {
     /**
      * Returns the topic that a send would go to, auto-creating it as that send would.
      *
+     * @param isTotal whether {@code queues} counts the partitions of all shards together, not those of each
      * @throws RejectedException if the send would be rejected for its topic
      */
     public void findOrCreateTopic(
-            Client client, String name, @Nullable String template, int queues, Callback<Topic> callback) {
+            Client client,
+            String name,
+            @Nullable String template,
+            int queues,
+            boolean isTotal,
+            Callback<Topic> callback) {
         client.principal().requireSend(name);
         Topic topic = topic(name);
         if (topic != null) {
             callback.onSuccess(topic);
-        } else if (!client.submit(StateCommands.putTopicIfAbsent(
-                newTopic(name, template, queues), new LoopCallback<>(client, callback)))) {
-            throw RejectedException.busy();
+            return;
         }
-    }
-
-    /** Auto-creates a missing topic as a send would, with this many partitions in all shards together. */
-    public void createTopicIfAbsent(Client client, String name, int partitions, Callback<Optional<Topic>> callback) {
-        client.principal().requireSend(name);
-        if (topic(name) != null) {
-            callback.onSuccess(Optional.empty());
+        Command create;
+        if (isTotal) {
+            // The result is empty if another request has created the topic since.
+            Callback<Optional<Topic>> created = callback.after(result -> callback.onSuccess(
+                    result.or(() -> Optional.ofNullable(topic(name))).orElseThrow(RejectedException::busy)));
+            create = ExactPartitions.create(newTopic(name, template, 1), queues, new LoopCallback<>(client, created));
         } else {
-            TopicConfig config = newTopic(name, Names.TEMPLATE_TOPIC, 1);
-            client.submit(ExactPartitions.create(config, partitions, new LoopCallback<>(client, callback)), callback);
+            create = StateCommands.putTopicIfAbsent(
+                    newTopic(name, template, queues), new LoopCallback<>(client, callback));
+        }
+        if (!client.submit(create)) {
+            throw RejectedException.busy();
         }
     }
 

@@ -74,7 +74,7 @@ public final class Messaging {
     public static void register(Node node) {
         node.register(
                 StoreMessages.class,
-                TopicCreations.CreateTopicForSend.class,
+                FindOrCreateTopic.class,
                 FindDuplicates.class,
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
@@ -88,8 +88,7 @@ public final class Messaging {
                 AwaitPartitions.class,
                 AppendMessages.class,
                 FindOffset.class,
-                FindUnfinished.class,
-                PartitionDirectory.CreateTopicOnUse.class);
+                FindUnfinished.class);
     }
 
     public Node node() {
@@ -219,7 +218,7 @@ public final class Messaging {
             Caller caller, LocalShard shard, String topic, int partitions, Callback<Topic> callback) {
         BrokerServices.of(shard)
                 .produce
-                .findOrCreateTopic(shard.client(caller), topic, Names.TEMPLATE_TOPIC, partitions, callback);
+                .findOrCreateTopic(shard.client(caller), topic, Names.TEMPLATE_TOPIC, partitions, false, callback);
     }
 
     /** Call once per connection. */

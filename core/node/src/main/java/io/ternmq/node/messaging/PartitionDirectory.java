@@ -1,10 +1,7 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
-import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
-import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.Names;
@@ -30,28 +27,6 @@ public final class PartitionDirectory {
 
     /** The names of the metadata shard's topics by id, at one version of one catalog. */
     private record Index(Catalog catalog, long version, Map<UUID, String> names) {}
-
-    /** Like {@link TopicLayout.FindTopicLayout}, for a client that names the partition count. */
-    record CreateTopicOnUse(String topic, int partitions) implements ShardRequest<Boolean> {
-
-        @Override
-        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            BrokerServices.of(shard)
-                    .produce
-                    .createTopicIfAbsent(
-                            client, topic, partitions, callback.after(created -> callback.onSuccess(true)));
-        }
-
-        @Override
-        public boolean changesCatalog() {
-            return true;
-        }
-
-        @Override
-        public boolean isIdempotent() {
-            return true;
-        }
-    }
 
     PartitionDirectory(ShardRouter router) {
         this.router = router;
@@ -115,7 +90,11 @@ public final class PartitionDirectory {
      * @param partitions the number of partitions in all shards together
      */
     public void createOnUse(Caller caller, String name, int partitions, Callback<Boolean> callback) {
-        var unused = router.metadata().call(caller, new CreateTopicOnUse(name, partitions), callback);
+        var unused = router.metadata()
+                .call(
+                        caller,
+                        new FindOrCreateTopic(name, Names.TEMPLATE_TOPIC, partitions, true),
+                        callback.<TopicLayout>after(layout -> callback.onSuccess(true)));
     }
 
     /** A shard never reuses a queue number. */

@@ -5,11 +5,9 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.ShardRequest;
 import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
@@ -45,28 +43,6 @@ final class TopicCreations {
 
     private record WaitingSend(Client client, ProduceRequest request, ProduceCallback callback, long bytes) {}
 
-    /** Creates a missing topic in the metadata shard, as a send would. */
-    record CreateTopicForSend(String topic, String template, int partitions) implements ShardRequest<Boolean> {
-
-        @Override
-        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
-            BrokerServices.of(shard)
-                    .produce
-                    .findOrCreateTopic(
-                            client, topic, template, partitions, callback.after(found -> callback.onSuccess(true)));
-        }
-
-        @Override
-        public boolean changesCatalog() {
-            return true;
-        }
-
-        @Override
-        public boolean isIdempotent() {
-            return true;
-        }
-    }
-
     TopicCreations(LocalShard shard, ProduceService produce) {
         this.shard = shard;
         this.node = shard.node();
@@ -90,7 +66,7 @@ final class TopicCreations {
         var key = new Key(client.replies(), request.topic());
         waiting.computeIfAbsent(key, absent -> new ArrayList<>()).add(send);
         if (template != null) {
-            create(key, new CreateTopicForSend(request.topic(), template, request.templateQueues()));
+            create(key, new FindOrCreateTopic(request.topic(), template, request.templateQueues(), false));
         }
     }
 
@@ -107,7 +83,7 @@ final class TopicCreations {
         return new WaitingSend(client, request.retain(), callback, bytes);
     }
 
-    private void create(Key key, CreateTopicForSend request) {
+    private void create(Key key, FindOrCreateTopic request) {
         var unused = node.callAsync(node.router().metadata(), node.internalCaller(), request)
                 .whenComplete((created, failure) -> {
                     if (failure == null) {

@@ -32,19 +32,13 @@ record TopicLayout(
                 catalog.storedPartitionMap(topic));
     }
 
-    /** Asks the metadata shard's leader for the layout of a topic that this node does not know yet. */
+    /** The form of {@link FindOrCreateTopic} that the leaders of released versions know too. */
     record FindTopicLayout(String topic, boolean mayCreate) implements ShardRequest<TopicLayout> {
+
         @Override
         public void execute(LocalShard shard, Client client, Callback<TopicLayout> callback) {
-            BrokerServices.of(shard)
-                    .produce
-                    .findOrCreateTopic(
-                            client,
-                            topic,
-                            mayCreate ? Names.TEMPLATE_TOPIC : null,
-                            Profile.NEW_TOPIC_PARTITIONS,
-                            callback.after(found ->
-                                    callback.onSuccess(of(shard.broker().catalog(), found))));
+            new FindOrCreateTopic(topic, mayCreate ? Names.TEMPLATE_TOPIC : null, Profile.NEW_TOPIC_PARTITIONS, false)
+                    .execute(shard, client, callback);
         }
 
         @Override
