@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.server.settings.SettingException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +124,55 @@ class ServerShardsTest {
                                 .asText())
                         .isEqualTo(BROKERS.get(0));
             }
+        }
+    }
+
+    /** It takes ten seconds, the interval of the retention task. */
+    @Test
+    @Tag("slow")
+    void compactionLeavesOneMessageForEachKeyInAllShardsTogether() throws Exception {
+        var api = new HttpApi(port - 3, "");
+        List<String> keys = IntStream.range(0, 12).mapToObj(key -> "key" + key).toList();
+        try (var fixture = ServerFixture.start(
+                        folder,
+                        "server.shards=2",
+                        "broker.port=" + port,
+                        "grpc.enabled=false",
+                        "http.port=" + (port - 3),
+                        "log.segment-size=64KiB",
+                        "log.checkpoint-size=64KiB",
+                        "log.retention-size=1MiB");
+                TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
+            api.text("PUT", "topics/prices", "{\"partitions\": 2, \"compacted\": true}");
+            api.text("PUT", "topics/filler", "{\"partitions\": 1}");
+            for (String key : keys) {
+                mq.send(Message.to("prices").key(key).body("first"));
+                api.text("POST", "topics/prices/messages?key=" + key, "{\"body\": \"second\"}");
+                mq.send(Message.to("prices").key(key).body("newest " + key));
+            }
+            // Only the part of a log that exceeds the retention size is compacted.
+            String filler = "{\"body\": \"" + "x".repeat(30_000) + "\"}";
+            for (int i = 0; i < 120; i++) {
+                api.text("POST", "topics/filler/messages?broker=" + BROKERS.get(i % 2), filler);
+            }
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(500))
+                    .untilAsserted(() -> {
+                        var left = mq.admin()
+                                .messages("prices")
+                                .browse(MessageSelection.ALL)
+                                .toList();
+                        assertThat(left)
+                                .extracting(message -> message.text())
+                                .containsExactlyInAnyOrderElementsOf(keys.stream()
+                                        .map(key -> "newest " + key)
+                                        .toList());
+                        assertThat(left)
+                                .extracting(message -> message.partition().broker())
+                                .containsOnly(BROKERS.get(0), BROKERS.get(1));
+                    });
         }
     }
 
