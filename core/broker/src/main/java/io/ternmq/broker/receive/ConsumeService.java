@@ -22,6 +22,7 @@ import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.AwaitMessages;
+import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.record.CommittedOffset;
@@ -146,6 +147,34 @@ public final class ConsumeService {
 
     /** Waits until messages are available, without receiving them. The request's size limits are ignored. */
     public void awaitAvailable(Client client, LeaseRequest request, Callback<ReceiveOutcome.Kind> callback) {
+        long deadlineMs = request.waitMs() == 0 ? 0 : broker.shard().timeMs() + request.waitMs();
+        poll(
+                client,
+                request,
+                ReceiveOutcome.Kind.TOO_MANY_WAIT,
+                callback,
+                authorized -> new AvailabilityLongPoll(
+                        broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized));
+    }
+
+    /** Finds the queues that have messages for the request now, without receiving them. */
+    public void findDeliverableQueues(Client client, LeaseRequest request, Callback<List<Integer>> callback) {
+        poll(
+                client,
+                request,
+                List.of(),
+                callback,
+                authorized -> new DeliverableQueuesPoll(
+                        broker.shard().leases(), request.toWaitRequest(0), client, authorized));
+    }
+
+    /** @param ifTooMany the result if the client has too many long polls */
+    private <T> void poll(
+            Client client,
+            LeaseRequest request,
+            T ifTooMany,
+            Callback<T> callback,
+            Function<Callback<T>, Command> poll) {
         try {
             Topic unused = check(client, request.group(), request.topic(), request.queueId());
         } catch (RejectedException rejection) {
@@ -153,17 +182,15 @@ public final class ConsumeService {
             return;
         }
         if (!client.beginWaiting()) {
-            callback.onSuccess(ReceiveOutcome.Kind.TOO_MANY_WAIT);
+            callback.onSuccess(ifTooMany);
             return;
         }
-        long deadlineMs = request.waitMs() == 0 ? 0 : broker.shard().timeMs() + request.waitMs();
         Principal principal = client.principal();
-        Callback<ReceiveOutcome.Kind> authorized = callback.after(kind -> {
+        Callback<T> authorized = callback.after(result -> {
             broker.authorizer().requireDeliver(principal, request.topic(), request.group());
-            callback.onSuccess(kind);
+            callback.onSuccess(result);
         });
-        if (!client.submit(new AvailabilityLongPoll(
-                broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized))) {
+        if (!client.submit(poll.apply(authorized))) {
             client.endWaiting();
             callback.onRejected(RejectedException.busy());
         }

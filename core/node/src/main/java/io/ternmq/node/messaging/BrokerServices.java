@@ -15,6 +15,7 @@ import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import java.util.List;
 
 /**
  * The broker's services for one shard, for as long as this node leads it. The requests of all protocols end here,
@@ -65,6 +66,10 @@ final class BrokerServices {
 
     void awaitAvailable(Client client, Receive receive, Callback<ReceiveOutcome.Kind> callback) {
         consume.awaitAvailable(client, toRequest(client, receive), callback);
+    }
+
+    void findDeliverableQueues(Client client, Receive receive, Callback<List<Integer>> callback) {
+        consume.findDeliverableQueues(client, toRequest(client, receive), callback);
     }
 
     private LeaseRequest toRequest(Client client, Receive receive) {

@@ -15,12 +15,18 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.Leases;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Leases messages of one shard and copies them. */
-record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Received> {
+/**
+ * Leases messages of one shard and copies them.
+ *
+ * @param queueId null for any queue
+ */
+record LeaseMessages(
+        LeaseQuery query, long waitMs, @Nullable Integer queueId) implements ShardRequest<Received> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Received> callback) {
-        Receive receive = query.admit(shard, client, waitMs);
+        Receive receive = query.admit(shard, client, waitMs).queueId(queueId == null ? Receive.ANY_QUEUE : queueId);
         BrokerServices.of(shard).receive(client, receive, new Copier(shard.number(), client.memory(), callback));
     }
 

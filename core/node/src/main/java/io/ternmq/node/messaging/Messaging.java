@@ -13,6 +13,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRef;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
@@ -30,6 +31,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.lease.LaneMember;
@@ -79,6 +81,7 @@ public final class Messaging {
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
                 AwaitDeliverable.class,
+                FindDeliverableQueues.class,
                 SettleLease.class,
                 SettleLeases.class,
                 RemovePollingMember.class,
@@ -285,8 +288,10 @@ public final class Messaging {
     }
 
     /**
-     * Leases messages from the first shard that has any. A shard that lacks the topic or has no leader is asked again
-     * during the wait. The request is rejected if every shard rejects it, or if any shard rejects it as invalid or
+     * Leases messages from the first shard that has any; in a priority topic, from the one with the highest priority.
+     * A shard that lacks the topic or has no leader is asked again during the wait.
+     *
+     * <p>The request is rejected if every shard rejects it, or if any shard rejects it as invalid or
      * forbidden.
      *
      * @return an action that cancels the receive; the callback does not run afterwards, and any messages that the
@@ -302,12 +307,33 @@ public final class Messaging {
             // the round-robin counter is keyed by a hash, because the group and topic names are not validated yet and
             // could be arbitrarily long
             String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
-            Collections.rotate(
-                    shards, -Math.floorMod(receiveTurns.counter(source).getAndIncrement(), shards.size()));
+            int turn = receiveTurns.counter(source).getAndIncrement();
+            Collections.rotate(shards, -Math.floorMod(turn, shards.size()));
+            int factor = priorityFactor(receive);
+            if (factor > 0) {
+                var pending = new PriorityReceive(caller, receive, shards, factor, turn, node::timeMs, callback);
+                pending.start();
+                return pending::cancel;
+            }
         }
-        ShardedReceive pending = new ShardedReceive(caller, receive, shards, node::timeMs, callback);
+        long deadlineMs = node.timeMs() + receive.waitMs();
+        var pending = new ShardedReceive(caller, receive.toQuery(), deadlineMs, shards, node::timeMs, callback);
         pending.start();
         return pending::cancel;
+    }
+
+    /** Returns the percentage of such receives that are served in priority order. Ordered groups ignore priorities. */
+    private int priorityFactor(Receive receive) {
+        Catalog catalog = router.metadata().catalog();
+        Topic topic = catalog.topic(receive.topic());
+        if (topic == null || !topic.isPrioritized()) {
+            return 0;
+        }
+        GroupConfig group = catalog.group(receive.group());
+        if (group == null) {
+            return Priority.FACTOR_MAX;
+        }
+        return group.ordered() ? 0 : Priority.factor(group.attributes());
     }
 
     /** Waits until the receive would get a message, without leasing it. */

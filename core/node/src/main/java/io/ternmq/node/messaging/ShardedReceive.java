@@ -53,15 +53,16 @@ final class ShardedReceive {
     /** @param shards at least one; the first is asked first */
     ShardedReceive(
             Caller caller,
-            Receive receive,
+            LeaseQuery query,
+            long deadlineMs,
             List<ShardHandle> shards,
             LongSupplier clockMs,
             Callback<Received> callback) {
         this.caller = caller;
-        this.query = receive.toQuery();
+        this.query = query;
         this.clockMs = clockMs;
         this.callback = callback;
-        this.deadlineMs = clockMs.getAsLong() + receive.waitMs();
+        this.deadlineMs = deadlineMs;
         this.sources = shards.stream().map(Source::new).toList();
     }
 
@@ -188,7 +189,7 @@ final class ShardedReceive {
 
         void lease() {
             isLeasing = true;
-            call(new LeaseMessages(query, sources.size() == 1 ? Math.max(0, remainingMs()) : 0), received -> {
+            call(new LeaseMessages(query, sources.size() == 1 ? Math.max(0, remainingMs()) : 0, null), received -> {
                 if (received.deliveries().isEmpty()) {
                     watchAgain(++emptyLeases > 2 ? PAUSE_MS : 0);
                 } else {

@@ -40,7 +40,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,6 +70,17 @@ final class MessagingFixture implements AutoCloseable {
 
     /** The front node's time. It stands still, so that no receive takes a slow shard for a missing one. */
     final AtomicLong nodeTimeMs = new AtomicLong(System.currentTimeMillis());
+
+    /** The shards whose links never respond. */
+    final Set<Integer> frozen = ConcurrentHashMap.newKeySet();
+
+    /** The shards whose leaders reject the requests that the released version lacks. */
+    final Set<Integer> released = ConcurrentHashMap.newKeySet();
+
+    /** The requests that the links have carried. */
+    final List<ShardRequest<?>> requests = new CopyOnWriteArrayList<>();
+
+    final AtomicInteger priorityResponses = new AtomicInteger();
 
     private final Node leader;
     private final Node front;
@@ -246,6 +260,15 @@ final class MessagingFixture implements AutoCloseable {
         @SuppressWarnings("unchecked")
         public <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
             assertThat(leader.requestType(request.getClass().getSimpleName())).isEqualTo(request.getClass());
+            requests.add(request);
+            if (frozen.contains(shard.number())) {
+                return () -> {};
+            }
+            if (released.contains(shard.number()) && request instanceof FindDeliverableQueues) {
+                callback.onRejected(
+                        new RejectedException(ErrorCode.FAILED, "the leader may run another version: unknown request"));
+                return () -> {};
+            }
             Consumer<R> respond = result -> {
                 if (responsesToLose.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
                     if (request.needsDelivery(result)) {
@@ -254,6 +277,7 @@ final class MessagingFixture implements AutoCloseable {
                     callback.onUnknown("the connection was lost");
                 } else {
                     callback.onSuccess((R) RecordCodec.decode(RecordCodec.encode(result), result.getClass()));
+                    priorityResponses.addAndGet(request instanceof FindDeliverableQueues ? 1 : 0);
                 }
             };
             ShardRequest<R> decoded = RecordCodec.decode(RecordCodec.encode(request), request.getClass());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +102,24 @@ final class MessageSelector {
         if (hasDeliverable(search(request, tagHash -> true, topic, decision), queues)) {
             return true;
         }
+        return hasDeliverableRetry(request, decision);
+    }
+
+    /** Returns the queues that have a deliverable message, ignoring tags. A retry counts towards queue 0. */
+    List<Integer> deliverableQueues(LeasePoll.Request request, TopicLeases topic, Decision decision) {
+        List<QueueLeases> queues = queues(topic, 0, request, decision);
+        Search search = search(request, tagHash -> true, topic, decision);
+        List<Integer> queueIds = queues.stream()
+                .filter(queue -> queue.selection().hasDeliverable(search))
+                .map(QueueLeases::queueId)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!queueIds.contains(0) && hasDeliverableRetry(request, decision)) {
+            queueIds.add(0);
+        }
+        return queueIds;
+    }
+
+    private boolean hasDeliverableRetry(LeasePoll.Request request, Decision decision) {
         TopicLeases retries = retries(request, decision);
         return retries != null
                 && hasDeliverable(search(request, tagHash -> true), queues(retries, anyOf(retries, request), decision));
