@@ -1,9 +1,14 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.Fields;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -40,10 +45,22 @@ final class TopicSetCommand extends QueueCommand {
         return server.administer(context, admin -> {
             TopicView before = Lookups.topic(admin, topic);
             Map<String, Object> old = TopicOptions.fields(admin, before);
+            if (change.partitions() != null) {
+                old.put("queues", writableQueues(admin));
+            }
             Map<String, Object> now = TopicOptions.fields(admin, TopicOptions.update(admin, before, change));
             Map<String, Object> json = Fields.of("topic", topic);
             json.putAll(now);
             return printResult(json, "topic " + topic + ": " + Changes.text(old, now));
         });
+    }
+
+    /** Counts in the first shard. The topic's own count includes removed queues that are still readable. */
+    private int writableQueues(ServerAdmin admin) {
+        List<PartitionView> queues = Page.all(page -> admin.topics().partitions(topic, page));
+        return (int) queues.stream()
+                .filter(queue -> queue.writable()
+                        && Objects.equals(queue.broker(), queues.get(0).broker()))
+                .count();
     }
 }

@@ -81,7 +81,7 @@ public final class Topics implements TopicAdmin {
             case WAITING -> Page.byValue(topics, topic -> waiting.ofTopic(topic.name()), Topic::name, page);
         };
         return found.map(
-                topic -> view(topic, isInOtherShards(topic) ? 0 : topic.config().writeQueues(), waiting));
+                topic -> view(topic, isInOtherShards(topic) ? 0 : topic.config().readQueues(), waiting));
     }
 
     private boolean isInOtherShards(Topic topic) {
@@ -359,7 +359,7 @@ public final class Topics implements TopicAdmin {
     }
 
     private TopicView view(Topic topic, Backlog.Snapshot waiting) {
-        return view(topic, topic.config().writeQueues(), waiting);
+        return view(topic, topic.config().readQueues(), waiting);
     }
 
     private TopicView view(Topic topic, int partitions, Backlog.Snapshot waiting) {

@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,10 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     private List<TopicView> views(List<TopicState> topics) {
+        return views(topics, topic -> topic.partitions().size());
+    }
+
+    private List<TopicView> views(List<TopicState> topics, ToIntFunction<TopicState> partitions) {
         Map<String, List<TopicLag>> lags =
                 context
                         .progress()
@@ -82,7 +87,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
             views.add(new TopicView(
                     topic.name(),
                     TopicState.purpose(topic.name()),
-                    topic.writable(),
+                    partitions.applyAsInt(topic),
                     topic.messages(),
                     bytes.getOrDefault(topic.name(), 0L),
                     (double) minute.getOrDefault(topic.name(), 0L) / TrafficRates.MINUTE.toSeconds(),
@@ -178,7 +183,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
         store(name, partitions, attributes, mustBeNew);
-        return get(name);
+        // Report only the partitions that now accept sends, although removed partitions stay readable.
+        return views(List.of(context.catalog().topic(name)), topic -> partitions)
+                .get(0);
     }
 
     @Override
