@@ -131,14 +131,18 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         OwnerOnly.createDirectories(settings.directory());
-        var node = new ClusterNode(settings, host, stopped, clock, nanoClock);
-        try {
-            node.startup.run();
-        } catch (IOException | RuntimeException e) {
-            node.close();
-            throw e;
+        while (true) {
+            var node = new ClusterNode(settings, host, stopped, clock, nanoClock);
+            try {
+                if (node.startup.run()) {
+                    return node;
+                }
+            } catch (IOException | RuntimeException e) {
+                node.close();
+                throw e;
+            }
+            node.close(); // it has abandoned a join, and starts again without a replica
         }
-        return node;
     }
 
     /** Returns whether this node has bootstrap settings and no stored membership. */

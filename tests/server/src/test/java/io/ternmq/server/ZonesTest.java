@@ -9,18 +9,27 @@ import io.ternmq.Producer;
 import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.cluster.control.ClusterControl;
+import io.ternmq.cluster.peer.StagingRequest;
 import io.ternmq.server.settings.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,7 +58,7 @@ class ZonesTest {
     private final Map<Integer, ClusteredServer> running = new ConcurrentHashMap<>();
     private final List<String> sent = new ArrayList<>();
     private List<Integer> ports = List.of();
-    private int founderCount = ZONES.size();
+    private List<Integer> founders = List.of(0, 1, 2, 3, 4);
 
     @AfterEach
     void stopAll() {
@@ -65,7 +74,8 @@ class ZonesTest {
         assertThat(setReplicas(4)).contains("replicas: 4 (expected: an odd number, 3..31)");
         assertThat(setReplicas(0)).contains("replicas: 0 (expected: an odd number, 3..31)");
         assertThat(setReplicas(7)).contains("replicas: 7 (expected: at most 5, the number of nodes)");
-        try (TernMQ mq = open()) {
+        try (TernMQ mq = open();
+                var history = new Configurations()) {
             mq.admin().putTopic("orders", 1);
             assertThat(mq.admin().setReplicas(3)).isFalse();
             assertThat(mq.admin().setReplicas(5)).isTrue();
@@ -73,11 +83,136 @@ class ZonesTest {
             assertOnlyZoneBServes(mq);
             assertThat(setReplicas(3)).contains("\"count\"");
             sendUntilReplicasAreIn(mq, List.of("a", "b", "c"));
+            patiently().untilAsserted(() -> assertThat(history.zones(0)).containsExactly("abc", "aabbc", "abc"));
         }
 
         stop(0, 1);
 
         assertNothingIsLost();
+    }
+
+    @Test
+    @Tag("slow")
+    void aLeadersReplicaMovesInOneChangeAndAnInterruptedMoveChangesNothing() throws Exception {
+        ports = NodePorts.find(ZONES.size());
+        founders = List.of(1, 3, 4);
+        start(IntStream.of(1, 3, 4), "cluster.replicas=3", "cluster.shards=2");
+        try (TernMQ mq = open();
+                var history = new Configurations()) {
+            mq.admin().putTopic("orders", 1);
+            for (int shard = 0; shard < 2; shard++) {
+                NodeAddress leader = ShardSpec.address(NodeAddress.parse(address(1)), shard);
+                patiently().untilAsserted(() -> transferTo(leader));
+            }
+            start(IntStream.of(0));
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            patiently().untilAsserted(() -> {
+                send(producer);
+                assertThat(shardsWithoutReplica(0)).hasSize(1);
+                assertThat(shardsWithoutReplica(1)).hasSize(1);
+            });
+            int moved = shardsWithoutReplica(1).get(0);
+
+            stage(1, moved);
+            stop(1);
+            start(IntStream.of(1));
+
+            assertThat(shardsWithoutReplica(1)).containsExactly(moved);
+            assertThat(history.zones(moved)).containsExactly("abc", "abc");
+            assertThat(history.zones(1 - moved)).containsExactly("abc");
+        }
+
+        stop(3);
+
+        assertNothingIsLost();
+    }
+
+    /** It takes a minute, the time for which a node keeps a replica that nobody asks for. */
+    @Test
+    @Tag("soak")
+    void aReplicaThatIsNeverAddedIsDeletedAndCanBeCopiedAgain() throws Exception {
+        found("cluster.replicas=3");
+        int[] spare = IntStream.range(0, ZONES.size())
+                .filter(node -> !shardsWithoutReplica(node).isEmpty())
+                .toArray();
+        try (TernMQ mq = open();
+                var history = new Configurations()) {
+            mq.admin().putTopic("orders", 1);
+            send(mq.producer().timeout(PATIENCE).open());
+            patiently().until(() -> StagingRequest.COPY.send(NodeAddress.parse(address(spare[0])), null) != null);
+            stage(spare[1], 0);
+            List<Path> logs = IntStream.of(spare)
+                    .mapToObj(node -> folder.resolve("n" + node).resolve("shard-0"))
+                    .toList();
+            assertThat(logs).allMatch(Files::exists);
+
+            patiently()
+                    .atMost(PATIENCE.multipliedBy(3))
+                    .untilAsserted(() -> assertThat(logs).noneMatch(Files::exists));
+
+            patiently().until(() -> setReplicas(5).contains("\"count\""));
+            sendUntilReplicasAreIn(mq, ZONES);
+            patiently().untilAsserted(() -> assertThat(history.zones(0)).containsExactly("abc", "aabbc"));
+        }
+        assertNothingIsLost();
+    }
+
+    /** Brings a node to the point at which it only has to be added to the shard's Raft group. */
+    private void stage(int node, int shard) {
+        NodeAddress target = ShardSpec.address(NodeAddress.parse(address(node)), shard);
+        patiently().until(() -> StagingRequest.SERVE.send(target, null) != null);
+    }
+
+    private static void transferTo(NodeAddress leader) throws IOException {
+        try (ClusterControl shard = ClusterControl.connect(leader, null)) {
+            shard.transfer(leader);
+        }
+    }
+
+    private List<Integer> shardsWithoutReplica(int node) {
+        ClusteredServer server = running.get(node);
+        return IntStream.range(0, server.shard(0).layout().shards())
+                .filter(shard -> server.shard(shard).startedNode().isRemote())
+                .boxed()
+                .toList();
+    }
+
+    /** Records the voters of each shard as seen by node 4, which is alone in its zone and so stores every shard. */
+    private final class Configurations implements AutoCloseable {
+        private final Map<Integer, List<List<NodeAddress>>> byShard = new HashMap<>();
+        private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+
+        Configurations() {
+            sample();
+            var unused = sampler.scheduleWithFixedDelay(this::sample, 0, 5, TimeUnit.MILLISECONDS);
+        }
+
+        private synchronized void sample() {
+            ClusteredServer server = running.get(4);
+            for (int shard = 0; shard < server.shard(0).layout().shards(); shard++) {
+                List<NodeAddress> voters = server.shard(shard).startedNode().members();
+                List<List<NodeAddress>> seen = byShard.computeIfAbsent(shard, none -> new ArrayList<>());
+                if (!voters.isEmpty()
+                        && (seen.isEmpty() || !seen.get(seen.size() - 1).equals(voters))) {
+                    seen.add(voters);
+                }
+            }
+        }
+
+        /** Returns the sorted zones of each successive configuration. */
+        synchronized List<String> zones(int shard) {
+            return byShard.get(shard).stream()
+                    .map(voters -> voters.stream()
+                            .map(voter -> ZONES.get(ports.indexOf(voter.port())))
+                            .sorted()
+                            .collect(Collectors.joining()))
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            var unused = sampler.shutdownNow();
+        }
     }
 
     @Test
@@ -101,7 +236,7 @@ class ZonesTest {
 
         stop(0, 1, 2, 3, 4);
         var unused = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
-        founderCount = 1;
+        founders = List.of(4);
         start(IntStream.of(4));
         assertThat(running.get(4).shard(1).layout().replicas()).isEqualTo(3);
         assertNothingIsLost();
@@ -114,7 +249,7 @@ class ZonesTest {
         stop(0, 1, 2, 3, 4);
 
         var unused = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
-        founderCount = 1;
+        founders = List.of(4);
         start(IntStream.of(4));
 
         assertThat(running.get(4).shard(0).layout().replicas()).isEqualTo(3);
@@ -231,16 +366,19 @@ class ZonesTest {
                 "http.port=" + (port - 3),
                 "kafka.port=" + (port + KAFKA_ABOVE),
                 "node.zone=" + ZONES.get(node),
-                "cluster.nodes="
-                        + ports.stream()
-                                .skip(ports.size() - founderCount)
-                                .map(each -> "127.0.0.1:" + each)
-                                .collect(Collectors.joining(",")),
+                founders.contains(node)
+                        ? "cluster.nodes="
+                                + founders.stream().map(this::address).collect(Collectors.joining(","))
+                        : "cluster.join=" + address(4),
                 "cluster.follower-reads=true",
                 "cluster.follower-read-lag=1",
                 "cluster.balance-delay=1h",
                 "cluster.election-timeout=3s"));
         return ServerFixture.settings(folder.resolve("n" + node), settings.toArray(String[]::new));
+    }
+
+    private String address(int node) {
+        return "127.0.0.1:" + ports.get(node);
     }
 
     private void start(IntStream nodes, String... layout) {

@@ -28,4 +28,9 @@ public record NodeZones(Map<NodeAddress, String> byNode) {
     public long replicasWith(NodeAddress node, Collection<NodeAddress> replicas) {
         return replicas.stream().filter(replica -> areTogether(node, replica)).count();
     }
+
+    /** Returns whether a majority of the replicas remains after the loss of any one zone. */
+    public boolean keepsQuorum(Collection<NodeAddress> replicas) {
+        return replicas.stream().allMatch(replica -> 2 * replicasWith(replica, replicas) < replicas.size());
+    }
 }

@@ -12,6 +12,7 @@ import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.storage.AppliedIndex;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -76,25 +77,32 @@ public final class ClusterControl implements AutoCloseable {
         return Peers.find(group, nodeAddress) != null;
     }
 
-    /** Returns the shard-specific addresses of the replicas. */
-    List<NodeAddress> members() {
-        return NodeMembership.addresses(group.getPeers());
-    }
-
     /**
-     * Removes a node's replica, first transferring leadership if it is the leader.
+     * Removes and adds replicas in one change, first transferring leadership if the leader is to be removed.
      *
-     * @throws IOException if there is no quorum, the transfer fails, or fewer replicas than remainingMin would remain
+     * @param expected the replicas from which the change was derived
+     * @return false if the shard has other replicas by now
+     * @throws IOException if there is no quorum before or after the change, or the transfer fails
      */
-    void release(NodeAddress node, int remainingMin) throws IOException {
-        if (isServing(member(node))) {
-            transfer(nodes().stream()
-                    .filter(other -> other.role().equals(ROLE_FOLLOWER))
-                    .min(Comparator.comparingLong(NodeView::behind))
-                    .orElseThrow(() -> new IOException("no other replica of the shard is reachable"))
+    boolean replace(List<NodeAddress> expected, List<NodeAddress> removed, List<RaftPeer> added) throws IOException {
+        var reconfiguration = new Reconfiguration(identity);
+        Reconfiguration.Leader leader = reconfiguration.leader(group);
+        if (!leader.hasMembers(expected)) {
+            return false;
+        }
+        if (removed.contains(NodeMembership.address(leader.peer()))) {
+            List<NodeView> staying = nodes().stream()
+                    .filter(node -> node.role().equals(ROLE_FOLLOWER) && !removed.contains(node.address()))
+                    .toList();
+            // Checked before the transfer too, so that a change that must fail does not interrupt clients.
+            if (staying.isEmpty()
+                    || 2 * (staying.size() + added.size()) <= expected.size() - removed.size() + added.size()) {
+                throw new IOException("too few replicas respond to remove " + removed);
+            }
+            transfer(Collections.min(staying, Comparator.comparingLong(NodeView::behind))
                     .address());
         }
-        remove(node, remainingMin);
+        return reconfiguration.replace(group, expected, removed, added);
     }
 
     /** Returns all replicas sorted by address, followed by the learners that are still copying the shard. */
@@ -203,10 +211,6 @@ public final class ClusterControl implements AutoCloseable {
      * @throws IOException if the node is unknown or is the leader, or there is no quorum
      */
     public void remove(NodeAddress node) throws IOException {
-        remove(node, 1);
-    }
-
-    private void remove(NodeAddress node, int remainingMin) throws IOException {
         RaftPeer removed = member(node);
         if (isServing(removed)) {
             throw new IOException(node + " is the leader; transfer its leadership with 'tern cluster transfer' first");
@@ -214,7 +218,7 @@ public final class ClusterControl implements AutoCloseable {
         var reconfiguration = new Reconfiguration(identity);
         for (int round = 1; ; round++) {
             try {
-                reconfiguration.remove(group, node, remainingMin);
+                reconfiguration.remove(group, node);
                 return;
             } catch (Reconfiguration.NoLeaderException e) {
                 if (round == ELECTION_ROUNDS_MAX || !hasQuorum()) {
@@ -231,12 +235,6 @@ public final class ClusterControl implements AutoCloseable {
             throw new IOException(node + " runs an earlier version, which cannot be inspected; finish the upgrade");
         }
         return response;
-    }
-
-    /** Returns whether a majority of the other replicas responds. */
-    boolean hasQuorumWithout(NodeAddress node) {
-        List<RaftPeer> others = Peers.without(group, node);
-        return 2 * others.stream().filter(other -> status(other) != null).count() > others.size();
     }
 
     private boolean hasQuorum() {

@@ -3,6 +3,7 @@ package io.ternmq.cluster.control;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.config.NodeZones;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.config.ShardSpec;
@@ -10,8 +11,10 @@ import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.peer.StagingRequest;
 import io.ternmq.cluster.peer.ZoneQuery;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the replication factor of all shards and balances replicas across zones and nodes. Runs on the leader of the
  * metadata shard, one {@link ReplicaMove} at a time.
+ *
+ * <p>While a shard survives the loss of any zone, a new replica in a zone is staged: it copies the log and waits, and
+ * this class adds it by a compare-and-set of the Raft configuration. Any other new replica adds itself, which is all
+ * that a node of an earlier version can do. Such a node has no zone.
  */
 public final class ReplicaBalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaBalancer.class);
@@ -38,7 +46,7 @@ public final class ReplicaBalancer implements AutoCloseable {
     private final Supplier<ClusterLayout> layout;
     private final EpochClock clock;
     private final PeerPoller rounds;
-    private @Nullable ReplicaMove logged;
+    private @Nullable ReplicaMove last;
     private int failedRounds;
     private NodeZones zones = NodeZones.NONE;
     private long zonesDueMs;
@@ -81,18 +89,13 @@ public final class ReplicaBalancer implements AutoCloseable {
         if (!learnZones(nodes)) {
             return;
         }
-        ReplicaMove move = ReplicaMove.next(now, nodes, layout.get().replicas(), zones);
-        if (move == null) {
-            logged = null;
+        ReplicaMove next = ReplicaMove.next(now, nodes, layout.get().replicas(), zones);
+        if (next == null) {
             return;
         }
+        ReplicaMove move = last != null && last.precedes(next, now, nodes, zones) ? last : next;
         try {
-            NodeAddress target = ShardSpec.address(move.node(), move.shard());
-            if (move.isAdded()) {
-                add(move, target);
-            } else {
-                remove(move, target);
-            }
+            execute(move, now.members().get(move.shard()), nodes);
             failedRounds = 0;
         } catch (IOException | IllegalStateException e) {
             // Warn only after several failures, because a node is briefly unreachable after it has copied a shard.
@@ -125,28 +128,76 @@ public final class ReplicaBalancer implements AutoCloseable {
         return zones.byNode().keySet().containsAll(nodes);
     }
 
-    private void add(ReplicaMove move, NodeAddress target) throws IOException {
-        if (!move.equals(logged)) {
-            LOG.info("Node {} gets a replica of shard {}", move.node(), move.shard());
-            logged = move;
+    private void execute(ReplicaMove move, List<NodeAddress> members, List<NodeAddress> alive) throws IOException {
+        if (!move.equals(last)) {
+            move.added().forEach(node -> LOG.info("Node {} gets a replica of shard {}", node, move.shard()));
+            last = move;
         }
-        String unused = PeerRpc.TAKE.call(target, settings.identity());
+        List<NodeAddress> targets = addresses(move.added(), move.shard());
+        boolean isStaged = zones.keepsQuorum(members) && move.added().stream().allMatch(zones::hasZone);
+        if (!isStaged && targets.size() == 1 && move.removed().isEmpty()) {
+            String unused = PeerRpc.TAKE.call(targets.get(0), settings.identity());
+            return;
+        }
+        // No node gets a Raft id before all have the log, because a node with an id needs a leader to restart.
+        if (send(StagingRequest.COPY, targets).size() < targets.size()) {
+            return;
+        }
+        List<RaftPeer> staged = new ArrayList<>();
+        send(StagingRequest.SERVE, targets).forEach((node, id) -> staged.add(NodeMembership.peer(id, node)));
+        if (staged.size() == targets.size()) {
+            replace(move, members, staged, alive);
+        }
     }
 
-    /** The placement and the local replica may both be stale, so the leader's configuration has the last word. */
-    private void remove(ReplicaMove move, NodeAddress target) throws IOException {
-        NodeAddress here = ShardSpec.address(settings.own(), move.shard());
-        try (ClusterControl shard = ClusterControl.connect(here, settings.identity())) {
-            List<NodeAddress> members = shard.members();
-            if (members.size() <= layout.get().replicas() || !members.contains(target)) {
-                return;
+    /** Sends the request to all nodes, even if one fails, and returns the results of those that are done. */
+    private Map<NodeAddress, String> send(StagingRequest request, List<NodeAddress> nodes) throws IOException {
+        Map<NodeAddress, String> results = new HashMap<>();
+        IOException failure = null;
+        for (NodeAddress node : nodes) {
+            try {
+                String result = request.send(node, settings.identity());
+                if (result != null) {
+                    results.put(node, result);
+                }
+            } catch (IOException e) {
+                failure = e;
             }
-            if (!shard.hasQuorumWithout(target)) {
-                throw new IOException("too few replicas respond to remove " + move.node());
-            }
-            shard.release(target, layout.get().replicas());
-            LOG.info("{} is no longer a replica of shard {}", move.node(), move.shard());
         }
+        if (failure != null) {
+            throw failure;
+        }
+        return results;
+    }
+
+    /** The placement may be stale, so the leader's configuration has the last word. */
+    private void replace(ReplicaMove move, List<NodeAddress> members, List<RaftPeer> staged, List<NodeAddress> alive)
+            throws IOException {
+        int number = move.shard();
+        List<NodeAddress> staying = members.stream()
+                .filter(node -> alive.contains(node) && !move.removed().contains(node))
+                .toList();
+        try (ClusterControl shard = connect(addresses(staying, number))) {
+            if (shard.replace(addresses(members, number), addresses(move.removed(), number), staged)) {
+                move.removed().forEach(node -> LOG.info("{} is no longer a replica of shard {}", node, number));
+            }
+        }
+    }
+
+    private ClusterControl connect(List<NodeAddress> replicas) throws IOException {
+        var failure = new IOException("none of the replicas that stay is reachable");
+        for (NodeAddress replica : replicas) {
+            try {
+                return ClusterControl.connect(replica, settings.identity());
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private static List<NodeAddress> addresses(List<NodeAddress> nodes, int shard) {
+        return nodes.stream().map(node -> ShardSpec.address(node, shard)).toList();
     }
 
     @Override

@@ -4,22 +4,68 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeZones;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step towards the replication factor, then towards an even spread of each shard over the zones, and then towards even loads. Each step is derived from the current
- * placement, so no plan is stored. A replica is added before another one is removed.
+ * One change of a shard's Raft configuration: towards the replication factor, then towards an even spread of each shard
+ * over the zones, and then towards even loads. Each step is derived from the current placement, so no plan is stored.
+ *
+ * <p>A step normally adds or removes one replica, and a replica is added before another one is removed. If the shard
+ * survives the loss of any zone and would not after that step, the step includes the next one: it adds two replicas,
+ * removes two, or swaps one for another.
  *
  * @param shard the shard number
- * @param node the node that gains or loses the replica, addressed as in {@link ReplicaPlacement}
- * @param isAdded whether the replica is added
+ * @param added the nodes that gain a replica, addressed as in {@link ReplicaPlacement}
+ * @param removed the nodes that lose theirs
  */
-record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
+record ReplicaMove(int shard, List<NodeAddress> added, List<NodeAddress> removed) {
+    private static ReplicaMove adding(int shard, NodeAddress node) {
+        return new ReplicaMove(shard, List.of(node), List.of());
+    }
+
+    private static ReplicaMove removing(int shard, NodeAddress node) {
+        return new ReplicaMove(shard, List.of(), List.of(node));
+    }
+
+    /** Returns the shard's replicas after this step. */
+    List<NodeAddress> applyTo(List<NodeAddress> members) {
+        return Stream.concat(members.stream().filter(node -> !removed.contains(node)), added.stream())
+                .toList();
+    }
+
+    /**
+     * Returns whether this unfinished swap should go on although the next step is now another swap, as happens when a
+     * node joins. Changing course would waste the copy.
+     */
+    boolean precedes(ReplicaMove next, ReplicaPlacement placement, Collection<NodeAddress> alive, NodeZones zones) {
+        List<NodeAddress> members = placement.members().get(shard);
+        return isSwap()
+                && next.isSwap()
+                && members.containsAll(removed)
+                && Collections.disjoint(members, added)
+                && alive.containsAll(added)
+                && zones.keepsQuorum(members)
+                && zones.keepsQuorum(applyTo(members));
+    }
+
+    private boolean isSwap() {
+        return !added.isEmpty() && !removed.isEmpty();
+    }
+
+    private ReplicaMove and(ReplicaMove next) {
+        return new ReplicaMove(
+                shard,
+                Stream.concat(added.stream(), next.added.stream()).toList(),
+                Stream.concat(removed.stream(), next.removed.stream()).toList());
+    }
+
     /**
      * Returns the next step, or null if none is needed or possible.
      *
@@ -33,18 +79,45 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
         placement.members().forEach(nodes -> nodes.forEach(node -> loads.merge(node, 1, Integer::sum)));
         Comparator<NodeAddress> byLoad = Comparator.<NodeAddress>comparingInt(node -> loads.getOrDefault(node, 0))
                 .thenComparing(NodeAddress.ORDER);
-        for (int shard = 0; shard < placement.members().size(); shard++) {
-            List<NodeAddress> members = placement.members().get(shard);
+        ReplicaMove first = first(placement, alive, replicas, zones, byLoad, loads);
+        if (first == null) {
+            return null;
+        }
+        List<NodeAddress> before = placement.members().get(first.shard);
+        List<NodeAddress> after = first.applyTo(before);
+        if (!zones.keepsQuorum(before) || zones.keepsQuorum(after)) {
+            return first;
+        }
+        Comparator<NodeAddress> order = byCrowding(after, zones, byLoad);
+        if (after.size() > replicas) {
+            List<NodeAddress> old = after.stream().filter(before::contains).toList();
+            return first.and(removing(first.shard, surplus(old, alive, order)));
+        }
+        NodeAddress second = best(after, alive, order);
+        return second == null ? null : first.and(adding(first.shard, second));
+    }
+
+    /** Returns the next addition or removal of a single replica, or null. */
+    private static @Nullable ReplicaMove first(
+            ReplicaPlacement placement,
+            Collection<NodeAddress> alive,
+            int replicas,
+            NodeZones zones,
+            Comparator<NodeAddress> byLoad,
+            Map<NodeAddress, Integer> loads) {
+        List<List<NodeAddress>> shards = placement.members();
+        for (int shard = 0; shard < shards.size(); shard++) {
+            List<NodeAddress> members = shards.get(shard);
             if (members.size() > replicas) {
-                return new ReplicaMove(shard, surplus(members, alive, byCrowding(members, zones, byLoad)), false);
+                return removing(shard, surplus(members, alive, byCrowding(members, zones, byLoad)));
             }
         }
-        for (int shard = 0; shard < placement.members().size(); shard++) {
-            List<NodeAddress> members = placement.members().get(shard);
+        for (int shard = 0; shard < shards.size(); shard++) {
+            List<NodeAddress> members = shards.get(shard);
             NodeAddress target =
                     members.size() < replicas ? best(members, alive, byCrowding(members, zones, byLoad)) : null;
-            if (target != null) {
-                return new ReplicaMove(shard, target, true);
+            if (target != null && !awaitsSecondNode(members, target, alive, zones)) {
+                return adding(shard, target);
             }
         }
         if (!alive.containsAll(loads.keySet())) {
@@ -52,6 +125,14 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
         }
         ReplicaMove overZones = spreadOverZones(placement, alive, zones, byLoad);
         return overZones == null ? rebalance(placement, zones, byLoad, loads) : overZones;
+    }
+
+    /** Returns whether the target is the only node to add, and adding it would make the quorum depend on its zone. */
+    private static boolean awaitsSecondNode(
+            List<NodeAddress> members, NodeAddress target, Collection<NodeAddress> alive, NodeZones zones) {
+        List<NodeAddress> after =
+                Stream.concat(members.stream(), Stream.of(target)).toList();
+        return after.containsAll(alive) && zones.keepsQuorum(members) && !zones.keepsQuorum(after);
     }
 
     /** Orders nodes by the shard's replicas in their zones, and then by load. */
@@ -88,7 +169,7 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
                     && members.stream()
                             .anyMatch(member ->
                                     zones.replicasWith(member, members) > zones.replicasWith(target, members) + 1)) {
-                return new ReplicaMove(shard, target, true);
+                return adding(shard, target);
             }
         }
         return null;
@@ -129,7 +210,7 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
                 })
                 .boxed()
                 .min(Comparator.comparing(shard -> leaders.get(shard).equals(source)))
-                .map(shard -> new ReplicaMove(shard, target, true))
+                .map(shard -> adding(shard, target))
                 .orElse(null);
     }
 }

@@ -310,8 +310,40 @@ public final class ClusterBootstrap {
         throw new IOException("stopped while joining the cluster");
     }
 
-    private static void pause(long ms) throws IOException {
+    /**
+     * Waits until another node has added this staged node to the group. Unlike in {@link #join}, this node never adopts
+     * a configuration in order to vote: in every staged change, the members that stay are a majority of both sides.
+     *
+     * @param isWanted whether the addition may still come
+     * @return the committed configuration; it lacks this node if the addition is no longer wanted
+     * @throws IOException if this node is stopped
+     */
+    public RaftGroup awaitAddition(NodeMembership joining, BooleanSupplier isWanted) throws IOException {
+        var reconfiguration = new Reconfiguration(settings.identity());
+        RaftPeer own = NodeMembership.peer(joining.id().toString(), settings.own());
+        RaftGroup known = joining.group();
+        for (int tries = 1; !stopped.getAsBoolean(); tries++) {
+            try {
+                Reconfiguration.Leader leader = reconfiguration.leader(known);
+                known = leader.group();
+                if (Peers.find(known, settings.own()) != null) {
+                    return reconfiguration.add(leader, own); // changes nothing, or only an earlier id of this node
+                }
+                if (!isWanted.getAsBoolean()) {
+                    reconfiguration.requireSettled(leader);
+                    return known;
+                }
+            } catch (IOException unsettled) {
+                if (tries % JOIN_LOG_INTERVAL_TRIES == 0) {
+                    LOG.info("The cluster has not added this node yet: {}", unsettled.getMessage());
+                }
+            }
+            pause(JOIN_PAUSE_MS);
+        }
+        throw new IOException("stopped while joining the cluster");
+    }
 
+    private static void pause(long ms) throws IOException {
         try {
             // Polling: other machines send no notification when they are up.
             Thread.sleep(ms);

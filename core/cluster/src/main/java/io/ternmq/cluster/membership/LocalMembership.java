@@ -20,16 +20,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Persists this node's Raft identity so that the node can restart after a crash at any step. The file {@code joining}
  * is written before the node asks to be added, because from then on the group may depend on the node's vote. Once the
- * membership change is committed, the file {@code node} replaces the file {@code joining}. Thread-safe.
+ * membership change is committed, the file {@code node} replaces the file {@code joining}. If the file
+ * {@code staged} has the same id as {@code joining}, the node waits to be added instead of asking. Thread-safe.
  */
 public final class LocalMembership {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
     private static final String JOINING = "joining";
+    private static final String STAGED = "staged";
 
     private final Path directory;
     private final NodeAddress own;
     private @Nullable NodeMembership current;
     private boolean isJoining;
+    private boolean isStaged;
 
     public LocalMembership(Path directory, NodeAddress own) throws IOException {
         this.directory = directory;
@@ -38,6 +41,9 @@ public final class LocalMembership {
         NodeMembership joining = NodeMembership.read(directory, JOINING);
         this.isJoining = joining != null && (member == null || !member.id().equals(joining.id()));
         this.current = isJoining ? joining : member;
+        NodeMembership staged = NodeMembership.read(directory, STAGED);
+        this.isStaged =
+                isJoining && joining != null && staged != null && staged.id().equals(joining.id());
         if (!isJoining) {
             deleteJoining();
         }
@@ -61,11 +67,28 @@ public final class LocalMembership {
         return isJoining;
     }
 
+    /** Returns whether this node is joining, and must not add itself to the group. */
+    public synchronized boolean isStaged() {
+        return isStaged;
+    }
+
+    /**
+     * Ends a staged join, so that the next start is that of a node without a replica. This object keeps its id, because
+     * Ratis may still be restarted until then.
+     *
+     * @param others a configuration without this node
+     */
+    public synchronized void abandonJoin(RaftGroup others) throws IOException {
+        get().without(own, others).write(directory);
+        deleteJoining();
+    }
+
     /** Stores a final membership, which ends a join. */
     public synchronized void store(NodeMembership nodeMembership) throws IOException {
         nodeMembership.write(directory);
         current = nodeMembership;
         isJoining = false;
+        isStaged = false;
         deleteJoining();
     }
 
@@ -73,19 +96,26 @@ public final class LocalMembership {
         if (Files.deleteIfExists(directory.resolve(JOINING))) {
             DiskDirectory.open(directory).fsync();
         }
+        Files.deleteIfExists(directory.resolve(STAGED));
     }
 
     /**
      * Assigns a new id, which has never voted, and discards the Raft state of any earlier id. Ratis must not be
      * running.
+     *
+     * @param staged whether another node will add this one to the group
      */
-    public synchronized void beginJoin(RaftGroup group, ClusterLayout layout) throws IOException {
+    public synchronized void beginJoin(RaftGroup group, ClusterLayout layout, boolean staged) throws IOException {
         String id = NodeMembership.bootstrapId(own) + "_"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 32);
         var joining = new NodeMembership(RaftPeerId.valueOf(id), group, layout, true);
+        if (staged) {
+            joining.write(directory, STAGED);
+        }
         joining.write(directory, JOINING);
         current = joining;
         isJoining = true;
+        isStaged = staged;
         new RaftStorageFiles(directory).setAside();
     }
 
@@ -141,7 +171,7 @@ public final class LocalMembership {
             files.setAside();
         } else {
             LOG.error("{}: this node rejoins under a new id", problem);
-            beginJoin(member.group(), member.layout());
+            beginJoin(member.group(), member.layout(), isStaged);
         }
     }
 }

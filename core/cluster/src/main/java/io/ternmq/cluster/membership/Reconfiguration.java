@@ -44,7 +44,16 @@ public final class Reconfiguration {
     }
 
     /** The Raft leader and its configuration. */
-    public record Leader(RaftPeer peer, long term, RaftGroup group) {}
+    public record Leader(RaftPeer peer, long term, RaftGroup group) {
+        /** Returns whether the configuration has exactly one member at each of the addresses, and no other. */
+        public boolean hasMembers(List<NodeAddress> addresses) {
+            return NodeMembership.addresses(group.getPeers())
+                    .equals(addresses.stream()
+                            .sorted(NodeAddress.ORDER)
+                            .distinct()
+                            .toList());
+        }
+    }
 
     /**
      * Finds the leader, even if an outdated member list does not include it.
@@ -128,33 +137,66 @@ public final class Reconfiguration {
      * @return the committed configuration
      */
     public RaftGroup add(RaftGroup known, RaftPeer node) throws IOException {
-        Leader leader = leader(known);
+        return add(leader(known), node);
+    }
+
+    RaftGroup add(Leader leader, RaftPeer node) throws IOException {
         List<RaftPeer> members = new ArrayList<>(Peers.without(leader.group(), NodeMembership.address(node)));
         members.add(node);
         change(leader, members);
-        return RaftGroup.valueOf(known.getGroupId(), members);
+        return RaftGroup.valueOf(leader.group().getGroupId(), members);
+    }
+
+    /** Throws unless the leader's configuration is committed and no change of it is in progress. */
+    void requireSettled(Leader leader) throws IOException {
+        change(leader, List.copyOf(leader.group().getPeers()));
+    }
+
+    /** Removes the member with this address, unless the remaining ones would have no quorum. */
+    public void remove(RaftGroup known, NodeAddress node) throws IOException {
+        Leader leader = leader(known);
+        List<RaftPeer> members = Peers.without(leader.group(), node);
+        if (members.isEmpty()) {
+            throw new IOException("removing " + node + " would leave no replica");
+        }
+        requireQuorum(known, members, "removing " + node);
+        change(leader, members);
     }
 
     /**
-     * Removes the member with this address, unless the remaining ones would have no quorum.
+     * Removes and adds members in one change, by joint consensus. Ratis begins the change only once all new members
+     * have caught up.
      *
-     * @param remainingMin how many members must remain of the leader's configuration, which may be newer than known
+     * @param expected the members from which the change was derived
+     * @param added nodes that already run Raft under these ids
+     * @return false, without any change, if the leader's configuration is not the expected one
+     * @throws IOException if the leader would be removed, or the new members would have no quorum
      */
-    public void remove(RaftGroup known, NodeAddress node, int remainingMin) throws IOException {
+    public boolean replace(RaftGroup known, List<NodeAddress> expected, List<NodeAddress> removed, List<RaftPeer> added)
+            throws IOException {
         Leader leader = leader(known);
-        List<RaftPeer> members = Peers.without(leader.group(), node);
-        if (members.size() < remainingMin) {
-            throw new IOException("removing " + node + " would leave " + members.size() + " replicas of the "
-                    + remainingMin + " that the shard needs");
+        if (!leader.hasMembers(expected)) {
+            return false;
         }
+        if (removed.contains(NodeMembership.address(leader.peer()))) {
+            throw new IOException(NodeMembership.address(leader.peer()) + " is still the leader");
+        }
+        List<RaftPeer> members = new ArrayList<>(leader.group().getPeers());
+        members.removeIf(member -> removed.contains(NodeMembership.address(member)));
+        members.addAll(added);
+        requireQuorum(known, members, "the change to " + NodeMembership.addresses(members));
+        change(leader, members);
+        return true;
+    }
+
+    private void requireQuorum(RaftGroup known, List<RaftPeer> members, String change) throws IOException {
         List<NodeAddress> unreachable = NodeMembership.addresses(members).stream()
                 .filter(member -> info(member, known) == null)
                 .toList();
         if (2 * unreachable.size() >= members.size()) {
-            throw new IOException("removing " + node + " would leave no quorum, because " + unreachable
+            throw new IOException(change + " would leave no quorum, because " + unreachable
                     + " does not respond; remove or start the unreachable nodes first");
         }
-        change(leader, members);
     }
 
     /** Compare-and-set: rejected when the configuration has changed since it was read. */

@@ -33,6 +33,9 @@ public enum PeerRpc {
     /** Requests the node to add a replica: it starts copying the shard and reports its state. */
     TAKE("io.ternmq.Replica", "Take"),
 
+    /** Requests the node to prepare a replica that the caller will add to the Raft group: {@link StagingRequest}. */
+    STAGE("io.ternmq.StagedReplica", "Prepare"),
+
     /** Returns a fingerprint of the log with which the node would bootstrap; empty for an empty log. */
     DATA("io.ternmq.BootstrapData", "Summary"),
 

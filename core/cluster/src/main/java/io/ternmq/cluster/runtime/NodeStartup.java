@@ -9,6 +9,7 @@ import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.membership.RescuedNodes;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.peer.StagingRequest;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.recovery.LogFetcher;
 import io.ternmq.cluster.recovery.LogSource;
@@ -67,6 +68,11 @@ public final class NodeStartup implements AutoCloseable {
      */
     private volatile String bootstrapData = "";
 
+    /** The Raft id under which this node waits to be added. Set only once Ratis runs under it. */
+    private volatile @Nullable String stagedId;
+
+    private volatile boolean hasRun;
+
     public NodeStartup(
             LocalReplica local,
             RaftLifecycle raft,
@@ -89,7 +95,7 @@ public final class NodeStartup implements AutoCloseable {
         this.membership = local.membership();
         this.ratis = local.ratis();
         this.replica = local.replica();
-        this.copy = new ReplicaCopy(settings, new CopyActions());
+        this.copy = new ReplicaCopy(settings, new CopyActions(), stopped, clock);
     }
 
     /**
@@ -106,14 +112,17 @@ public final class NodeStartup implements AutoCloseable {
         }
     }
 
-    /** Blocks while waiting for other nodes. */
-    public void run() throws IOException {
+    /**
+     * Blocks while waiting for other nodes.
+     *
+     * @return false if this node has abandoned an interrupted join, and must be closed and started again
+     */
+    public boolean run() throws IOException {
         NodeMembership known = membership.find();
         boolean hasReplica = known == null ? bootstrapOrJoin() : resume(known);
         leaderTracker.start();
-        if (hasReplica) {
-            startReplication();
-        }
+        hasRun = !hasReplica || startReplication();
+        return hasRun;
     }
 
     String bootstrapData() {
@@ -141,20 +150,41 @@ public final class NodeStartup implements AutoCloseable {
         return true;
     }
 
-    /** Starts the replica thread, and completes a join. */
-    private void startReplication() throws IOException {
+    /**
+     * Starts the replica thread, and completes a join. A staged node that has restarted does not wait for further
+     * requests: it may be the node that has to send them, which it can only once all its shards have started.
+     *
+     * @return false if a staged join was abandoned
+     */
+    private boolean startReplication() throws IOException {
         // start the thread first: during the join, the leader may request a catch-up or Ratis may need a restart
         loop.start();
         if (membership.isJoining()) {
-            RaftGroup members = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed())
-                    .join(membership.get(), this::voteIn);
+            var bootstrap = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed());
+            NodeMembership joining = membership.get();
+            RaftGroup members =
+                    membership.isStaged() ? awaitAddition(bootstrap, joining) : bootstrap.join(joining, this::voteIn);
             if (stopped.getAsBoolean()) {
                 throw new IOException("stopped while joining the cluster");
+            }
+            if (members.getPeer(joining.id()) == null) {
+                membership.abandonJoin(members);
+                return false;
             }
             membership.store(membership.get().with(members));
             state.joined();
         }
         onMember.run();
+        return true;
+    }
+
+    private RaftGroup awaitAddition(ClusterBootstrap bootstrap, NodeMembership joining) throws IOException {
+        stagedId = joining.id().toString();
+        try {
+            return bootstrap.awaitAddition(joining, copy::isWanted);
+        } finally {
+            stagedId = null;
+        }
     }
 
     /**
@@ -199,7 +229,7 @@ public final class NodeStartup implements AutoCloseable {
             ratis.bootstrap(nodes);
         } else {
             ratis.close();
-            beginJoin(running, layout);
+            beginJoin(running, layout, false);
         }
         return true;
     }
@@ -254,16 +284,44 @@ public final class NodeStartup implements AutoCloseable {
         return "copies it";
     }
 
+    /** Handles a request to prepare a replica on this node. Thread-safe. */
+    String stageReplica(StagingRequest request) {
+        return hasRun && state.remote() != null ? copy.respond(request) : StagingRequest.PENDING;
+    }
+
     /** Callbacks for a replica that was assigned to this node. */
     private final class CopyActions implements ReplicaCopy.Actions {
         @Override
-        public void join() throws IOException {
+        public void copy() throws IOException {
             RemoteShard remoteState = state.remote();
             if (remoteState != null) {
-                beginJoin(remoteState.membership().group(), state.layout());
+                copyLog(remoteState.membership().group());
+            }
+        }
+
+        @Override
+        public boolean join(boolean isStaged) throws IOException {
+            RemoteShard remoteState = state.remote();
+            if (remoteState != null) {
+                beginJoin(remoteState.membership().group(), state.layout(), isStaged);
                 remoteState.stopStoringMembers();
-                startReplication();
+                if (!startReplication()) {
+                    return false;
+                }
                 remoteState.close();
+            }
+            return true;
+        }
+
+        @Override
+        public @Nullable String stagedId() {
+            return stagedId;
+        }
+
+        @Override
+        public void discard() {
+            if (state.remote() != null) {
+                local.host().replaced();
             }
         }
 
@@ -282,15 +340,19 @@ public final class NodeStartup implements AutoCloseable {
      * Copies the log before joining the Raft group, so that the cluster need not wait for this node to catch up.
      * {@link #startReplication} completes the join.
      */
-    private void beginJoin(RaftGroup running, ClusterLayout layout) throws IOException {
-        try (var peers = new Peers(running, settings.identity())) {
-            logFetcher.runUntilClose(LogSource.of(Peers.without(running, settings.own()), peers), JOIN_LAG_BYTES);
-        }
+    private void beginJoin(RaftGroup running, ClusterLayout layout, boolean isStaged) throws IOException {
+        copyLog(running);
         ratis.close();
-        membership.beginJoin(running, layout);
+        membership.beginJoin(running, layout, isStaged);
         state.toJoining(layout);
         open(running);
         raft.serve();
+    }
+
+    private void copyLog(RaftGroup running) throws IOException {
+        try (var peers = new Peers(running, settings.identity())) {
+            logFetcher.runUntilClose(LogSource.of(Peers.without(running, settings.own()), peers), JOIN_LAG_BYTES);
+        }
     }
 
     /**

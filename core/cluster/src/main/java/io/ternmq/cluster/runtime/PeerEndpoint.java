@@ -12,6 +12,7 @@ import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.PeerService;
 import io.ternmq.cluster.peer.RatisSettings;
+import io.ternmq.cluster.peer.StagingRequest;
 import io.ternmq.cluster.peer.ZoneQuery;
 import io.ternmq.cluster.raft.LogStateMachine;
 import io.ternmq.cluster.replica.Replica;
@@ -81,6 +82,7 @@ public final class PeerEndpoint {
         Map<PeerRpc, UnaryOperator<String>> responses = new EnumMap<>(PeerRpc.class);
         responses.put(PeerRpc.MEMBERS, none -> remoteMembers());
         responses.put(PeerRpc.TAKE, none -> startup.addReplica());
+        responses.put(PeerRpc.STAGE, request -> startup.stageReplica(StagingRequest.valueOf(request)));
         responses.put(PeerRpc.KEY, local.host()::respondToKeyRequest);
         responses.put(PeerRpc.INSPECT, local.host()::respondToInspection);
         responses.put(PeerRpc.NEW_SHARD, number -> local.host().respondToShardCheck(Integer.parseInt(number)));

@@ -112,16 +112,20 @@ class ReplicaMoveTest {
                     return copied;
                 }
                 List<List<NodeAddress>> members = new ArrayList<>(replicaPlacement.members());
-                List<NodeAddress> nodes = new ArrayList<>(members.get(move.shard()));
-                int before = nodes.size();
-                if (move.isAdded()) {
-                    copied++;
-                    nodes.add(move.node());
-                } else {
-                    nodes.remove(move.node());
+                List<NodeAddress> before = members.get(move.shard());
+                List<NodeAddress> nodes = move.applyTo(before);
+                copied += move.added().size();
+                if (!move.removed().isEmpty()) {
                     assertThat(nodes).hasSizeGreaterThanOrEqualTo(REPLICAS);
                 }
-                assertThat(nodes).doesNotHaveDuplicates().hasSize(before + (move.isAdded() ? 1 : -1));
+                assertThat(move.added().size() + move.removed().size())
+                        .as("without zones, replicas change one at a time")
+                        .isOne();
+                assertThat(nodes)
+                        .doesNotHaveDuplicates()
+                        .hasSize(before.size()
+                                + move.added().size()
+                                - move.removed().size());
                 members.set(move.shard(), nodes);
                 replicaPlacement = new ReplicaPlacement(members);
             }

@@ -44,17 +44,36 @@ class ZonePlacementTest {
                 return placement;
             }
             List<List<NodeAddress>> members = new ArrayList<>(placement.members());
-            List<NodeAddress> changed = new ArrayList<>(members.get(move.shard()));
-            assertThat(changed.remove(move.node())).isNotEqualTo(move.isAdded());
-            if (move.isAdded()) {
-                changed.add(move.node());
-            } else {
+            List<NodeAddress> before = members.get(move.shard());
+            List<NodeAddress> changed = move.applyTo(before);
+            assertThat(changed)
+                    .doesNotHaveDuplicates()
+                    .hasSize(
+                            before.size() + move.added().size() - move.removed().size());
+            if (!move.removed().isEmpty()) {
                 assertThat(changed).hasSizeGreaterThanOrEqualTo(replicas);
+            }
+            if (move.added().size() + move.removed().size() > 1) {
+                // A node without a zone may run an earlier version, which cannot be staged.
+                assertThat(move.added()).allMatch(zones::hasZone);
+                // The members that stay can elect a leader without those that come or go.
+                assertThat(2 * (before.size() - move.removed().size()))
+                        .isGreaterThan(Math.max(before.size(), changed.size()));
+            }
+            // A joint configuration needs a majority of both sides, so it survives whatever both of them survive.
+            if (survivesAnyZone(before, zones)) {
+                assertThat(survivesAnyZone(changed, zones))
+                        .as("%s after %s in %s", changed, move, zones)
+                        .isTrue();
             }
             members.set(move.shard(), changed);
             placement = new ReplicaPlacement(members);
         }
         throw new AssertionError("the replicas keep moving: " + placement + " in " + zones);
+    }
+
+    private static boolean survivesAnyZone(List<NodeAddress> voters, NodeZones zones) {
+        return voters.stream().allMatch(node -> 2 * zones.replicasWith(node, voters) < voters.size());
     }
 
     private static void assertSurvivesAnyZone(ReplicaPlacement placement, int replicas, NodeZones zones) {
@@ -103,6 +122,72 @@ class ZonePlacementTest {
                 assertSurvivesAnyZone(placement, replicas, zones);
             }
         }
+    }
+
+    @Test
+    void everyConfigurationSurvivesAnyZoneWhileNodesJoinAndTheCountChanges() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            var random = new Random(seed);
+            List<NodeAddress> nodes = new ArrayList<>(nodes(9 + random.nextInt(4)));
+            Map<NodeAddress, String> byNode = new HashMap<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                String zone = i < 9
+                        ? "zone-" + i % 3
+                        : List.of("zone-0", "zone-3", "").get(random.nextInt(3));
+                byNode.put(nodes.get(i), zone);
+            }
+            var zones = new NodeZones(byNode);
+            ReplicaPlacement placement = ReplicaPlacement.spread(nodes.subList(0, 3), 1 + random.nextInt(8), 3);
+            Collections.shuffle(nodes.subList(3, nodes.size()), random);
+            for (int count = 4; count <= nodes.size(); count++) {
+                placement = settle(placement, nodes.subList(0, count), 3, zones);
+                assertSurvivesAnyZone(placement, 3, zones);
+            }
+            for (int change = 0; change < 4; change++) {
+                int replicas = 3 + 2 * random.nextInt(3);
+                placement = settle(placement, nodes, replicas, zones);
+                assertSurvivesAnyZone(placement, replicas, zones);
+            }
+        }
+    }
+
+    @Test
+    void aFourthReplicaWaitsForTheFifthButAShardThatIsAlreadyAtRiskGetsIt() {
+        List<NodeAddress> nodes = nodes(5);
+        Map<NodeAddress, String> byNode = new HashMap<>();
+        IntStream.range(0, 5).forEach(i -> byNode.put(nodes.get(i), "zone-" + i % 3));
+        var zones = new NodeZones(byNode);
+        List<NodeAddress> four = nodes.subList(0, 4);
+        List<NodeAddress> three = nodes.subList(0, 3);
+        var spread = new ReplicaPlacement(List.of(three));
+
+        assertThat(ReplicaMove.next(spread, four, 5, zones)).isNull();
+        assertThat(ReplicaMove.next(spread, nodes, 5, zones))
+                .isEqualTo(new ReplicaMove(0, nodes.subList(3, 5), List.of()));
+        assertThat(ReplicaMove.next(new ReplicaPlacement(List.of(three, nodes.subList(1, 3))), four, 5, zones))
+                .isEqualTo(new ReplicaMove(1, List.of(nodes.get(3)), List.of()));
+    }
+
+    @Test
+    void aSwapThatHasBegunGoesOnWhileItIsPossibleAndNothingIsMoreUrgent() {
+        List<NodeAddress> nodes = nodes(5);
+        Map<NodeAddress, String> byNode = new HashMap<>();
+        IntStream.range(0, 5).forEach(i -> byNode.put(nodes.get(i), "zone-" + i % 3));
+        var zones = new NodeZones(byNode);
+        List<NodeAddress> three = nodes.subList(0, 3);
+        var placement = new ReplicaPlacement(List.of(three, three));
+        var begun = new ReplicaMove(0, List.of(nodes.get(4)), List.of(nodes.get(1)));
+        var other = new ReplicaMove(1, List.of(nodes.get(3)), List.of(nodes.get(0)));
+        var finished = new ReplicaPlacement(List.of(begun.applyTo(three), three));
+        byNode.put(nodes.get(4), "zone-0");
+
+        assertThat(begun.precedes(other, placement, nodes, zones)).isTrue();
+        assertThat(begun.precedes(other, finished, nodes, zones)).isFalse();
+        assertThat(begun.precedes(other, placement, nodes.subList(0, 4), zones)).isFalse();
+        assertThat(begun.precedes(other, placement, nodes, new NodeZones(byNode)))
+                .isFalse();
+        assertThat(begun.precedes(new ReplicaMove(1, nodes.subList(3, 5), List.of()), placement, nodes, zones))
+                .isFalse();
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.ternmq.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.peer.Peers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,16 +29,24 @@ class ReconfigurationTest {
             RaftGroup stale = group.group();
             List<NodeAddress> nodes = NodeMembership.addresses(stale.getPeers());
             var reconfiguration = new Reconfiguration(null);
-            await().atMost(RaftTestGroup.PATIENCE)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> reconfiguration.remove(stale, nodes.get(0), REPLICAS));
+            await().atMost(RaftTestGroup.PATIENCE).ignoreExceptions().until(() -> {
+                Reconfiguration.Leader leader = reconfiguration.leader(stale);
+                return leader.group().getPeers().size() == REPLICAS
+                        || reconfiguration.replace(stale, nodes, aFollower(leader), List.of());
+            });
 
             await().atMost(RaftTestGroup.PATIENCE).ignoreExceptions().untilAsserted(() -> {
-                assertThatIOException()
-                        .isThrownBy(() -> reconfiguration.remove(stale, nodes.get(1), REPLICAS))
-                        .withMessageContaining("would leave 2 replicas");
+                List<NodeAddress> second = aFollower(reconfiguration.leader(stale));
+                assertThat(reconfiguration.replace(stale, nodes, second, List.of()))
+                        .isFalse();
                 assertThat(reconfiguration.leader(stale).group().getPeers()).hasSize(REPLICAS);
             });
         }
+    }
+
+    private static List<NodeAddress> aFollower(Reconfiguration.Leader leader) {
+        return NodeMembership.addresses(
+                        Peers.others(leader.group(), leader.peer().getId()))
+                .subList(0, 1);
     }
 }

@@ -258,10 +258,7 @@ public final class ServerTarget implements Target {
         return "zone-" + hosts.indexOf(machine) % ZONES;
     }
 
-    /**
-     * Returns whether each zone has fewer than half of each shard's replicas, and no more of them will move. During a
-     * move, a zone can hold two replicas of four.
-     */
+    /** Returns whether each zone has fewer than half of each shard's replicas, and no more of them will move. */
     boolean isSpreadOverZones() {
         List<List<Machine>> shards =
                 IntStream.range(0, layout.shards()).mapToObj(this::replicasOf).toList();
