@@ -10,8 +10,11 @@ import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.cluster.control.ClusterControl;
+import io.ternmq.cluster.membership.ClusterBootstrap;
+import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.peer.StagingRequest;
 import io.ternmq.server.settings.ServerConfig;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +40,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +131,28 @@ class ZonesTest {
         stop(3);
 
         assertNothingIsLost();
+    }
+
+    @Test
+    @Tag("soak")
+    void aNodeThatMissedItsReplacementFindsTheLeaderThatReplacedIt() throws Exception {
+        found("cluster.replicas=3");
+        int leaving = shardsWithoutReplica(0).isEmpty() ? 0 : 1;
+        NodeAddress coming = NodeAddress.parse(address(1 - leaving));
+        RaftGroup group = Objects.requireNonNull(ClusterBootstrap.running(coming, null));
+        stage(1 - leaving, 0);
+        RaftPeer staged = NodeMembership.peer(Objects.requireNonNull(StagingRequest.SERVE.send(coming, null)), coming);
+        List<NodeAddress> members = NodeMembership.addresses(group.getPeers());
+        List<NodeAddress> removed = List.of(NodeAddress.parse(address(leaving)));
+        stop(leaving);
+        patiently().untilAsserted(() -> {
+            boolean unused = new Reconfiguration(null).replace(group, members, removed, List.of(staged));
+            transferTo(coming);
+        });
+
+        start(IntStream.of(leaving));
+
+        patiently().until(() -> shardsWithoutReplica(leaving).equals(List.of(0)));
     }
 
     /** It takes a minute, the time for which a node keeps a replica that nobody asks for. */

@@ -3,6 +3,7 @@ package io.ternmq.cluster.control;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.ClockMonitor.Nodes;
+import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.cluster.peer.Peers;
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,21 +55,46 @@ public final class MembershipMonitor implements AutoCloseable {
             return;
         }
         Peers peers = rounds.peers(current.group());
+        boolean knowsLeader = false;
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             try {
                 NodeStatus status = peers.status(other.getId());
-                // The index check rules out a deposed leader that still claims to lead. Such a leader has no entries
-                // newer than this node's.
-                boolean isLeader = status.serves() && status.applied().index() > lastIndex.getAsLong();
-                RaftGroup now = isLeader ? peers.group(other.getId()) : null;
-                if (now != null && now.getPeer(current.own()) == null) {
-                    leave(now);
+                knowsLeader |= status.serves();
+                if (leaveIfRemoved(peers, other, status, current.own())) {
                     return;
                 }
             } catch (IOException e) {
                 LOG.debug("{} does not respond", other, e);
             }
         }
+        if (!knowsLeader) {
+            checkUnknownLeader(current);
+        }
+    }
+
+    /** If this node was down during a change, the leader may be a member of which it has never heard. */
+    private void checkUnknownLeader(Nodes current) {
+        try {
+            Reconfiguration.Leader leader = new Reconfiguration(settings.identity()).leader(current.group());
+            try (var peers = new Peers(leader.group(), settings.identity())) {
+                NodeStatus status = peers.status(leader.peer().getId());
+                boolean unused = leaveIfRemoved(peers, leader.peer(), status, current.own());
+            }
+        } catch (IOException e) {
+            LOG.debug("No leader responds", e);
+        }
+    }
+
+    private boolean leaveIfRemoved(Peers peers, RaftPeer other, NodeStatus status, RaftPeerId own) throws IOException {
+        // The index check rules out a deposed leader that still claims to lead. Such a leader has no entries newer than
+        // this node's.
+        boolean isLeader = status.serves() && status.applied().index() > lastIndex.getAsLong();
+        RaftGroup now = isLeader ? peers.group(other.getId()) : null;
+        if (now == null || now.getPeer(own) != null) {
+            return false;
+        }
+        leave(now);
+        return true;
     }
 
     private void leave(RaftGroup others) throws IOException {

@@ -183,10 +183,28 @@ public final class Reconfiguration {
         }
         List<RaftPeer> members = new ArrayList<>(leader.group().getPeers());
         members.removeIf(member -> removed.contains(NodeMembership.address(member)));
+        if (!removed.isEmpty() && !added.isEmpty()) {
+            requireConfigured(leader, members);
+        }
         members.addAll(added);
         requireQuorum(known, members, "the change to " + NodeMembership.addresses(members));
         change(leader, members);
         return true;
+    }
+
+    /**
+     * A new member cannot vote until it has received its configuration. If such a member stayed through the next swap,
+     * two crashes could leave a majority that cannot vote.
+     */
+    private void requireConfigured(Leader leader, List<RaftPeer> staying) throws IOException {
+        for (NodeAddress member : NodeMembership.addresses(staying)) {
+            GroupInfoReply info = info(member, leader.group());
+            if (info == null
+                    || !leader.hasMembers(
+                            NodeMembership.addresses(info.getGroup().getPeers()))) {
+                throw new IOException(member + " does not respond, or has not received the last change of members");
+            }
+        }
     }
 
     private void requireQuorum(RaftGroup known, List<RaftPeer> members, String change) throws IOException {

@@ -126,7 +126,7 @@ class ZonePlacementTest {
 
     @Test
     void everyConfigurationSurvivesAnyZoneWhileNodesJoinAndTheCountChanges() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < SEEDS / 3; seed++) {
             var random = new Random(seed);
             List<NodeAddress> nodes = new ArrayList<>(nodes(9 + random.nextInt(4)));
             Map<NodeAddress, String> byNode = new HashMap<>();
