@@ -85,7 +85,7 @@ record ReplicaMove(int shard, List<NodeAddress> added, List<NodeAddress> removed
         }
         List<NodeAddress> before = placement.members().get(first.shard);
         List<NodeAddress> after = first.applyTo(before);
-        if (!zones.keepsQuorum(before) || zones.keepsQuorum(after)) {
+        if (!addsRisk(before, after, alive, zones)) {
             return first;
         }
         Comparator<NodeAddress> order = byCrowding(after, zones, byLoad);
@@ -132,7 +132,18 @@ record ReplicaMove(int shard, List<NodeAddress> added, List<NodeAddress> removed
             List<NodeAddress> members, NodeAddress target, Collection<NodeAddress> alive, NodeZones zones) {
         List<NodeAddress> after =
                 Stream.concat(members.stream(), Stream.of(target)).toList();
-        return after.containsAll(alive) && zones.keepsQuorum(members) && !zones.keepsQuorum(after);
+        return after.containsAll(alive) && addsRisk(members, after, alive, zones);
+    }
+
+    /**
+     * Returns whether adding or removing one replica may make the quorum depend on a zone, which takes an even number
+     * of replicas. A member that has been down since this node became the leader has not reported its zone.
+     */
+    private static boolean addsRisk(
+            List<NodeAddress> before, List<NodeAddress> after, Collection<NodeAddress> alive, NodeZones zones) {
+        boolean lacksAZone =
+                !zones.byNode().keySet().containsAll(after) && alive.stream().allMatch(zones::hasZone);
+        return after.size() % 2 == 0 && zones.keepsQuorum(before) && (lacksAZone || !zones.keepsQuorum(after));
     }
 
     /** Orders nodes by the shard's replicas in their zones, and then by load. */

@@ -169,6 +169,22 @@ class ZonePlacementTest {
     }
 
     @Test
+    void aMemberThatHasNeverReportedItsZoneMayBeInAnyZone() {
+        List<NodeAddress> nodes = nodes(5);
+        Map<NodeAddress, String> byNode = new HashMap<>();
+        IntStream.range(1, 5).forEach(i -> byNode.put(nodes.get(i), "zone-" + i % 3));
+        var zones = new NodeZones(byNode);
+        var three = new ReplicaPlacement(List.of(nodes.subList(0, 3)));
+        var four = new ReplicaPlacement(List.of(nodes.subList(0, 4)));
+
+        assertThat(ReplicaMove.next(three, nodes.subList(1, 4), 5, zones)).isNull();
+        assertThat(ReplicaMove.next(three, nodes.subList(1, 5), 5, zones))
+                .isEqualTo(new ReplicaMove(0, nodes.subList(3, 5), List.of()));
+        assertThat(ReplicaMove.next(four, nodes.subList(1, 5), 5, zones))
+                .isEqualTo(new ReplicaMove(0, nodes.subList(4, 5), List.of()));
+    }
+
+    @Test
     void aSwapThatHasBegunGoesOnWhileItIsPossibleAndNothingIsMoreUrgent() {
         List<NodeAddress> nodes = nodes(5);
         Map<NodeAddress, String> byNode = new HashMap<>();
