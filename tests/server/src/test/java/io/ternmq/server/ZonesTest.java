@@ -310,27 +310,31 @@ class ZonesTest {
         }
     }
 
-    /** Zone b has two replicas, so at least one is a follower. */
+    /** Zone b has two replicas, so at least one is a follower. Another zone may serve until that one is in sync. */
     private void assertOnlyZoneBServes(TernMQ mq) throws Exception {
         Producer producer = mq.producer().timeout(PATIENCE).open();
         IntStream.range(0, READ_MESSAGES).forEach(i -> send(producer));
+        var counted = new HashMap<Integer, Double>();
         patiently().untilAsserted(() -> {
             try (Reader reader = mq.reader("orders").startAt(StartAt.EARLIEST).open()) {
                 for (int i = 0; i < READ_MESSAGES; i++) {
                     assertThat(reader.read(1, PATIENCE)).hasSize(1);
                 }
             }
-            assertThat(servingFollowers()).isNotEmpty();
+            Map<Integer, Double> served = servedByFollower();
+            List<Integer> serving = served.keySet().stream()
+                    .filter(port -> served.get(port) > counted.getOrDefault(port, 0.0))
+                    .toList();
+            counted.putAll(served);
+            assertThat(serving).isNotEmpty().isSubsetOf(ports.get(2), ports.get(3));
         });
-        assertThat(servingFollowers()).isSubsetOf(ports.get(2), ports.get(3));
     }
 
-    private List<Integer> servingFollowers() throws Exception {
+    private Map<Integer, Double> servedByFollower() throws Exception {
         return SERVED.matcher(api(4).text("GET", "/metrics", ""))
                 .results()
-                .filter(series -> Double.parseDouble(series.group(2)) > 0)
-                .map(series -> Integer.valueOf(series.group(1)))
-                .toList();
+                .collect(Collectors.toMap(
+                        series -> Integer.valueOf(series.group(1)), series -> Double.valueOf(series.group(2))));
     }
 
     private void assertKafkaSeesRacks() {
