@@ -222,6 +222,15 @@ class ReleasedDataTest {
                         .orElse(actual.path("missing"));
                 found.addAll(differences(path + "/" + rule.path("name").asText(), rule, same));
             }
+        } else if (path.endsWith("/partitions") && expected.isArray() && actual.size() > expected.size()) {
+            // The release left out the shards in which a group has no offset.
+            for (int i = 0; i < actual.size(); i++) {
+                if (i < expected.size()) {
+                    found.addAll(differences(path + "/" + i, expected.get(i), actual.get(i)));
+                } else if (actual.get(i).has("offset")) {
+                    found.add(path + ": unexpected " + actual.get(i));
+                }
+            }
         } else if (expected.isArray() && actual.isArray() && expected.size() == actual.size()) {
             for (int i = 0; i < expected.size(); i++) {
                 found.addAll(differences(path + "/" + i, expected.get(i), actual.get(i)));

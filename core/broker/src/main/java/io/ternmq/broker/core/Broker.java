@@ -59,7 +59,7 @@ public final class Broker implements AutoCloseable {
     private volatile Cluster cluster = Cluster.NONE;
     private volatile Supplier<List<PeerShard>> peerShards = List::of;
     private volatile @Nullable RecentPeers recentPeers;
-    private volatile PeerConsumption peerConsumption = PeerConsumption.NONE;
+    private volatile @Nullable PeerConsumption peerConsumption;
     private volatile Supplier<List<PeerShardReader>> localReplicas = List::of;
 
     /**
@@ -192,7 +192,8 @@ public final class Broker implements AutoCloseable {
     }
 
     public PeerConsumption peerConsumption() {
-        return peerConsumption;
+        PeerConsumption set = peerConsumption;
+        return set == null ? PeerConsumption.NONE : set; // not a default, which every embedded queue would load
     }
 
     public void setLocalReplicas(Supplier<List<PeerShardReader>> newLocalReplicas) {
