@@ -118,8 +118,9 @@ final class Topics {
 
     /** Some clients cannot follow a key that moves. Their ordered topics show instead that a new shard moves no key. */
     private static boolean isExtensible(String topic) {
-        return !topic.equals(REPARTITIONED) && Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
-                .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
+        return !topic.equals(REPARTITIONED)
+                && Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
+                        .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
     }
 
     private static void create(
