@@ -26,6 +26,7 @@ import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -304,11 +306,7 @@ public final class Messaging {
             throw new IllegalArgumentException("shards: none (expected: at least one of " + router.count() + ")");
         }
         if (shards.size() > 1) {
-            // the round-robin counter is keyed by a hash, because the group and topic names are not validated yet and
-            // could be arbitrarily long
-            String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
-            int turn = receiveTurns.counter(source).getAndIncrement();
-            Collections.rotate(shards, -Math.floorMod(turn, shards.size()));
+            int turn = rotate(shards, receive);
             int factor = priorityFactor(receive);
             if (factor > 0) {
                 var pending = new PriorityReceive(caller, receive, shards, factor, turn, node::timeMs, callback);
@@ -320,6 +318,36 @@ public final class Messaging {
         var pending = new ShardedReceive(caller, receive.toQuery(), deadlineMs, shards, node::timeMs, callback);
         pending.start();
         return pending::cancel;
+    }
+
+    /** Rotates the shards for the group's next receive from the topic, and returns the number of that receive. */
+    private int rotate(List<ShardHandle> shards, Receive receive) {
+        // the round-robin counter is keyed by a hash, because the group and topic names are not validated yet and
+        // could be arbitrarily long
+        String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
+        int turn = receiveTurns.counter(source).getAndIncrement();
+        Collections.rotate(shards, -Math.floorMod(turn, shards.size()));
+        return turn;
+    }
+
+    /**
+     * Ranks the queues of a priority topic across shards, for a client that polls each shard by itself.
+     *
+     * @return false, without running the callback, unless the receive takes priorities from several shards
+     */
+    public boolean rankQueues(Caller caller, LocalShard shard, Receive receive, Consumer<List<RankedQueue>> callback) {
+        int factor = router.count() == 1 || receive.isOrdered() ? 0 : priorityFactor(receive);
+        if (factor == 0) {
+            return false;
+        }
+        check(caller, shard, receive.group(), receive.topic(), Receive.ANY_QUEUE);
+        List<ShardHandle> shards = new ArrayList<>(router.shards());
+        int turn = rotate(shards, receive);
+        Consumer<List<PriorityRanking.Candidate>> onRanked = ranked -> callback.accept(ranked.stream()
+                .map(candidate -> new RankedQueue(candidate.shard().brokerName(), candidate.queueId()))
+                .toList());
+        new PriorityRanking(caller, receive.toQuery(), shards, factor, turn, node::timeMs, onRanked).start();
+        return true;
     }
 
     /** Returns the percentage of such receives that are served in priority order. Ordered groups ignore priorities. */

@@ -148,7 +148,7 @@ final class PriorityReceiveTest {
             Awaitility.await()
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> node.priorityResponses.get() == SHARDS - 1);
-            node.nodeTimeMs.addAndGet(PriorityReceive.RESPONSE_MS_MAX);
+            node.nodeTimeMs.addAndGet(PriorityRanking.RESPONSE_MS_MAX);
             assertThat(received.join()).containsExactly(priority);
         }
     }

@@ -4,6 +4,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.remoting.RankedQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * first polls each in turn without waiting. If none has messages, it long-polls all of them, returns the first
  * messages that arrive, and buffers later messages for the next receive. If a long poll to a broker is already
  * pending, the receive shares that poll instead of sending another.
+ *
+ * <p>For a priority topic, the first broker that responds ranks the queues of all brokers, and the receive starts with
+ * those.
  */
 final class PendingReceive {
 
@@ -75,11 +79,45 @@ final class PendingReceive {
             } else if (brokers.isEmpty()) {
                 retry();
             } else if (brokers.size() == 1) {
-                poll(brokers.get(0), remainingMs(), this::retry, this::fail);
+                handle(topic.receive(brokers.get(0), request, Math.max(0, remainingMs())), this::retry, this::fail);
             } else {
-                pollEach(brokers, 0);
+                pollFirst(brokers, 0);
             }
         });
+    }
+
+    /** Polls the brokers until one responds. */
+    private void pollFirst(List<String> brokers, int index) {
+        if (result.isDone() || index == brokers.size()) {
+            pollEach(brokers, index);
+            return;
+        }
+        CompletableFuture<?> unused = topic.receiveOrRank(brokers.get(index), request)
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        pollFirst(brokers, index + 1);
+                    } else if (response.ranking() != null) {
+                        pollRanked(response.ranking(), () -> pollEach(brokers, index));
+                    } else if (!deliver(response.messages())) {
+                        pollEach(brokers, index + 1);
+                    }
+                });
+    }
+
+    private void pollRanked(List<RankedQueue> ranking, Runnable onEmpty) {
+        if (result.isDone() || ranking.isEmpty()) {
+            onEmpty.run();
+            return;
+        }
+        RankedQueue best = ranking.get(0);
+        handle(
+                topic.receive(best, request),
+                () -> pollRanked(ranking.subList(1, ranking.size()), onEmpty),
+                unreachable -> pollRanked(
+                        ranking.stream()
+                                .filter(queue -> !queue.broker().equals(best.broker()))
+                                .toList(),
+                        onEmpty));
     }
 
     private void pollEach(List<String> brokers, int index) {
@@ -89,9 +127,8 @@ final class PendingReceive {
         if (index == brokers.size()) {
             waitForAny(brokers);
         } else {
-            poll(
-                    brokers.get(index),
-                    0,
+            handle(
+                    topic.receive(brokers.get(index), request, 0),
                     () -> pollEach(brokers, index + 1),
                     unreachable -> pollEach(brokers, index + 1));
         }
@@ -185,15 +222,14 @@ final class PendingReceive {
         }
     }
 
-    private void poll(String broker, long waitMs, Runnable onEmpty, Consumer<Throwable> onFailure) {
-        CompletableFuture<?> unused = topic.receive(broker, request, Math.max(0, waitMs))
-                .whenComplete((received, failure) -> {
-                    if (failure != null) {
-                        onFailure.accept(failure);
-                    } else if (!deliver(received)) {
-                        onEmpty.run();
-                    }
-                });
+    private void handle(CompletableFuture<List<LeasedMessage>> poll, Runnable onEmpty, Consumer<Throwable> onFailure) {
+        CompletableFuture<?> unused = poll.whenComplete((received, failure) -> {
+            if (failure != null) {
+                onFailure.accept(failure);
+            } else if (!deliver(received)) {
+                onEmpty.run();
+            }
+        });
     }
 
     /** Completes the receive. Returns false if no message matches the filter. */

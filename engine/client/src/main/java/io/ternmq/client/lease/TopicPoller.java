@@ -12,6 +12,7 @@ import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -132,6 +133,24 @@ final class TopicPoller {
 
     /** Long-polls one broker for up to {@code waitMs}. */
     CompletableFuture<List<LeasedMessage>> receive(String broker, LeaseRequest request, long waitMs) {
+        return poll(broker, ANY_QUEUE, request, waitMs, false).thenApply(PopResult::messages);
+    }
+
+    /** Polls a queue of a ranking, without waiting. */
+    CompletableFuture<List<LeasedMessage>> receive(RankedQueue queue, LeaseRequest request) {
+        return poll(queue.broker(), queue.queueId(), request, 0, false).thenApply(PopResult::messages);
+    }
+
+    /**
+     * Polls one of several brokers without waiting. For a priority topic, TernMQ responds with a ranking instead. A
+     * lane's member asks for none, because only the brokers that it polls itself hold its messages for it.
+     */
+    CompletableFuture<PopResult> receiveOrRank(String broker, LeaseRequest request) {
+        return poll(broker, ANY_QUEUE, request, 0, context.member().lane().isEmpty());
+    }
+
+    private CompletableFuture<PopResult> poll(
+            String broker, int queueId, LeaseRequest request, long waitMs, boolean acceptsRanking) {
         ServerConnection serverConnection;
         try {
             serverConnection = context.routes().connection(broker);
@@ -139,9 +158,9 @@ final class TopicPoller {
             return CompletableFuture.failedFuture(unreachable);
         }
         return context.member().lane().isEmpty()
-                ? pop(serverConnection, broker, request, waitMs)
+                ? pop(serverConnection, broker, queueId, request, waitMs, acceptsRanking)
                 : requireLaneSupport(serverConnection)
-                        .thenCompose(known -> pop(serverConnection, broker, request, waitMs));
+                        .thenCompose(known -> pop(serverConnection, broker, queueId, request, waitMs, acceptsRanking));
     }
 
     /**
@@ -164,8 +183,13 @@ final class TopicPoller {
         return call;
     }
 
-    private CompletableFuture<List<LeasedMessage>> pop(
-            ServerConnection serverConnection, String broker, LeaseRequest request, long waitMs) {
+    private CompletableFuture<PopResult> pop(
+            ServerConnection serverConnection,
+            String broker,
+            int queueId,
+            LeaseRequest request,
+            long waitMs,
+            boolean acceptsRanking) {
         long pollMs = Math.min(waitMs, POLL_MS_MAX);
         String what = "receive messages of " + topic;
 
@@ -173,7 +197,7 @@ final class TopicPoller {
                 .longPoll(pollMs)
                 .field("consumerGroup", context.group())
                 .field("topic", topic)
-                .field("queueId", ANY_QUEUE)
+                .field("queueId", queueId)
                 .field("maxMsgNums", count(serverConnection, request))
                 .field("bulk", true) // this field and the next are TernMQ extensions, which other servers ignore
                 .field(RecordBatchLayout.FIELD, new RecordReader(topic, broker).acceptsBatches())
@@ -188,7 +212,15 @@ final class TopicPoller {
         if (request.perKeyMax() > 0) {
             call.field("perKeyMax", request.perKeyMax()); // an extension too; older releases send one key
         }
-        return inLane(call).to(serverConnection, response -> read(what, broker, serverConnection, response));
+        if (acceptsRanking) {
+            call.field(RankedQueue.REQUEST_FIELD, true);
+        }
+        return inLane(call).to(serverConnection, response -> {
+            String ranking = response.get(RankedQueue.FIELD);
+            return new PopResult(
+                    read(what, broker, serverConnection, response),
+                    ranking == null ? null : RankedQueue.parse(ranking));
+        });
     }
 
     /** Returns the requested batch size, capped unless the server is known to be TernMQ. */

@@ -5,6 +5,7 @@ import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
@@ -55,6 +56,9 @@ public final class PopHandler implements RemotingHandler {
                 .perKeyMax(request.getInt("perKeyMax", 0))
                 .attemptId(isOrdered ? attemptId(request) : null)
                 .lane(lane, exchange.connection().remoteAddress());
+        if (request.getBoolean(RankedQueue.REQUEST_FIELD, false) && respondWithRanking(exchange, pop)) {
+            return;
+        }
         // Sent only by TernMQ's client, which needs no list of offsets and may ask for more messages.
         boolean isBulk = request.getBoolean("bulk", false);
         // No batches via the external address, because the gateway must rewrite each full record.
@@ -66,6 +70,13 @@ public final class PopHandler implements RemotingHandler {
                         exchange.shard(),
                         isBulk ? pop.bulk(count, isBatched) : pop,
                         new PopResponseBuilder(exchange, pop, brokerName, isBulk, isBatched));
+    }
+
+    private static boolean respondWithRanking(Exchange exchange, Receive pop) {
+        return exchange.messaging().rankQueues(exchange.connection(), exchange.shard(), pop, ranking -> {
+            exchange.begin(ResponseCode.PULL_NOT_FOUND, null).field(RankedQueue.FIELD, RankedQueue.format(ranking));
+            exchange.end();
+        });
     }
 
     private static @Nullable String attemptId(RemotingFrame request) {

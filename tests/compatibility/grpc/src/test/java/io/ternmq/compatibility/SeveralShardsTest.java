@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.Receiver;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
@@ -17,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +31,11 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -51,6 +56,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three shards behave like one for the clients of every protocol. */
 @Tag("slow")
@@ -60,6 +66,7 @@ class SeveralShardsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> BROKERS = List.of("broker-a", "broker-a-shard-1", "broker-a-shard-2");
     private static final Map<String, String> DEDUPLICATED = Map.of("deduplication.window", "10m");
+    private static final Map<String, String> PRIORITIZED = Map.of("message.type", "PRIORITY");
     private static final int KEYS = 12;
 
     private final HttpClient http =
@@ -385,6 +392,72 @@ class SeveralShardsTest {
                         .objects("reports"))
                 .extracting(report -> report.text("group", ""))
                 .containsExactly("group-2", "group-1", "group-0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void theJavaClientReceivesTheHighestPriorityOfAllShardsFirst(int batchSize) throws Exception {
+        // Repeated, because a receive skips a shard that a busy machine has stalled.
+        Waiting.within(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(receivedPriorities(batchSize)).containsExactly(7, 7, 6, 6, 5, 3, 2, 1, 0));
+    }
+
+    private List<Integer> receivedPriorities(int batchSize) throws Exception {
+        String topic = topic(8, PRIORITIZED);
+        sendPriorities(topic, 0, 0, 1, 7);
+        sendPriorities(topic, 1, 2, 6, 6);
+        sendPriorities(topic, 2, 3, 5, 7);
+        List<Integer> priorities = new ArrayList<>();
+        try (Receiver receiver =
+                mq.receiver(clients.group("workers", false, 16), topic).open()) {
+            while (priorities.size() < 9) {
+                List<Lease> leases = receiver.receive(batchSize, TIMEOUT);
+                assertThat(leases).isNotEmpty();
+                leases.forEach(lease -> priorities.add(lease.message().priority()));
+                leases.forEach(Lease::ack);
+            }
+        }
+        return priorities;
+    }
+
+    private void sendPriorities(String topic, int shard, int... priorities) throws Exception {
+        for (int priority : priorities) {
+            rest(
+                    "POST",
+                    "topics/" + topic + "/messages?broker=" + BROKERS.get(shard),
+                    "{'priority': " + priority + ", 'body': 'm'}");
+        }
+    }
+
+    @Test
+    void onlyTernMqsOwnLagCountsAShardWithoutAnOffset() throws Exception {
+        String topic = topic(1, Map.of());
+        String group = clients.group("billing", false, 16);
+        for (int shard = 0; shard < BROKERS.size(); shard++) {
+            producerOf(shard).send(Collections.nCopies(2, Message.to(topic).body("m")));
+        }
+        var settings =
+                Map.<String, Object>of("bootstrap.servers", servers.get(0).kafkaAddress());
+        var polled = new TopicPartition(topic, 1);
+        try (var kafkaAdmin = org.apache.kafka.clients.admin.Admin.create(settings)) {
+            kafkaAdmin
+                    .alterConsumerGroupOffsets(group, Map.of(polled, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+
+            assertThat(kafkaAdmin
+                            .listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsOnlyKeys(polled);
+        }
+        Waiting.within(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            assertThat(admin.examineConsumeStats(group).getOffsetTable())
+                    .containsOnlyKeys(new MessageQueue(topic, BROKERS.get(1), 0));
+            assertThat(rest("GET", "groups/" + group, "").number("lagMessages", -1))
+                    .isEqualTo(5);
+        });
     }
 
     private String topic(int partitions, Map<String, String> attributes) {
