@@ -24,8 +24,13 @@ public interface Client {
      *
      * @param id null to let the client choose
      * @param orderingKey empty for none
+     * @param priority only the Java client sends it
      */
-    record Outgoing(String topic, String id, String body, String orderingKey, Duration delay) {}
+    record Outgoing(String topic, String id, String body, String orderingKey, Duration delay, int priority) {
+        public Outgoing(String topic, String id, String body, String orderingKey, Duration delay) {
+            this(topic, id, body, orderingKey, delay, 0);
+        }
+    }
 
     /**
      * The response to a send.

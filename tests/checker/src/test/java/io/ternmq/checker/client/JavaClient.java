@@ -97,6 +97,9 @@ public final class JavaClient implements AdminClient {
         if (!outgoing.orderingKey().isEmpty()) {
             message = message.orderingGroup(outgoing.orderingKey());
         }
+        if (outgoing.priority() > 0) {
+            message = message.priority(outgoing.priority());
+        }
         return outgoing.delay().isZero() ? message : message.delay(outgoing.delay());
     }
 

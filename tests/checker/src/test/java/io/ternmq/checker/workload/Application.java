@@ -217,8 +217,14 @@ public final class Application {
         repeat("until-consumed", java, 1_000, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
         repeat("repartitioned", java, 400, actor -> Senders.ordered(actor, Topics.REPARTITIONED));
         subscribe(java, Topics.repartitioned());
-        for (String topic :
-                List.of(Topics.BULK, Topics.DELAYED, Topics.TRANSACTIONS, Topics.DEDUPLICATED, Topics.UNTIL_CONSUMED)) {
+        repeat("prioritized", java, 700, Senders::prioritized);
+        for (String topic : List.of(
+                Topics.BULK,
+                Topics.DELAYED,
+                Topics.TRANSACTIONS,
+                Topics.DEDUPLICATED,
+                Topics.UNTIL_CONSUMED,
+                Topics.PRIORITIZED)) {
             subscribe(java, Topics.group(topic + "-consumer", topic, Trait.FROM_EARLIEST));
         }
         Group receivers = Topics.group("plain-receiver", Topics.PLAIN, Trait.FROM_EARLIEST);

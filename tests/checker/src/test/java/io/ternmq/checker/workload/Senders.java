@@ -1,5 +1,6 @@
 package io.ternmq.checker.workload;
 
+import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Client;
 import io.ternmq.checker.client.Client.Feature;
 import io.ternmq.checker.client.Client.Outgoing;
@@ -89,6 +90,14 @@ final class Senders {
         Payload payload = actor.payload(fails ? Plan.FAIL_ONCE : Plan.SUCCEED);
         String key = actor.name() + "-" + actor.random.nextInt(ORDERING_KEYS);
         var unused = actor.send(payload, new Outgoing(topic, null, payload.body(), key, Duration.ZERO));
+    }
+
+    /** Some handlers fail, because a priority topic keeps its retries in their partitions. */
+    static void prioritized(Actor actor) {
+        Payload payload = actor.payload(actor.random.nextInt(10) == 0 ? Plan.FAIL_ONCE : Plan.SUCCEED);
+        int priority = actor.random.nextInt(AdminClient.PARTITIONS);
+        var unused = actor.send(
+                payload, new Outgoing(Topics.PRIORITIZED, null, payload.body(), "", Duration.ZERO, priority));
     }
 
     /** Cancels some messages at about their due time, so that the cancellation races with the delivery. */

@@ -27,6 +27,7 @@ final class Topics {
     static final String UNTIL_CONSUMED = "until-consumed";
     static final String EXPIRING = "expiring";
     static final String REPARTITIONED = "repartitioned";
+    static final String PRIORITIZED = "prioritized";
 
     static final int FEW_ATTEMPTS = 3;
     private static final int MANY_ATTEMPTS = 1_000;
@@ -40,7 +41,8 @@ final class Topics {
 
     /** Returns the topics that keep all their messages. */
     List<String> permanent() {
-        var topics = new ArrayList<>(List.of(PLAIN, BULK, DELAYED, TRANSACTIONS, DEDUPLICATED, REPARTITIONED));
+        var topics =
+                new ArrayList<>(List.of(PLAIN, BULK, DELAYED, TRANSACTIONS, DEDUPLICATED, REPARTITIONED, PRIORITIZED));
         protocols.forEach(protocol -> topics.add(ordered(protocol).topic()));
         failingGroups().forEach(group -> topics.add(group.topic()));
         return topics;
@@ -82,7 +84,7 @@ final class Topics {
 
     void create(Actor actor, JavaClient client) {
         permanent().stream()
-                .filter(topic -> !topic.equals(DEDUPLICATED))
+                .filter(topic -> !topic.equals(DEDUPLICATED) && !topic.equals(PRIORITIZED))
                 .forEach(topic -> create(actor, client, topic, Map.of(), Set.of(), Duration.ZERO));
         create(
                 actor,
@@ -98,6 +100,7 @@ final class Topics {
                 Map.of("retention.time", "consumed"),
                 Set.of(Trait.RETAINED_UNTIL_CONSUMED),
                 Duration.ZERO);
+        create(actor, client, PRIORITIZED, Map.of("message.type", "PRIORITY"), Set.of(), Duration.ZERO);
         create(actor, client, EXPIRING, Map.of("retention.time", RETENTION.toSeconds() + "s"), Set.of(), RETENTION);
         var groups = new ArrayList<>(failingGroups());
         groups.add(repartitioned());
