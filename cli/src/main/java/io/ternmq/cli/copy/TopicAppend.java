@@ -47,6 +47,8 @@ public final class TopicAppend {
     private final Consumer<String> notices;
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private boolean isCreated;
+    /** Whether the target has as many partitions as the source. Not every producer maps keys as TernMQ does. */
+    private boolean keepsPartitions;
     /** The sorted fingerprints of the target's messages. */
     private long[] present = {};
 
@@ -98,10 +100,11 @@ public final class TopicAppend {
         var layout = new PartitionLayout(targets, targets, DefinitionCopy.kindOf(target, effective));
 
         readTarget(!isCreated && DefinitionCopy.isCompacted(effective));
-        having.forEach(source -> compare(source, layout));
+        keepsPartitions = targets.size() == all.size();
+        compare(having, layout);
         flush();
         readTarget(false);
-        having.forEach(source -> compare(source, null));
+        compare(having, null);
         if (isCreated) {
             definitions.set(target, settings);
         } else {
@@ -177,7 +180,16 @@ public final class TopicAppend {
     }
 
     /** @param layout where to send the missing messages; null to only count them */
-    private void compare(Source source, @Nullable PartitionLayout layout) {
+    private void compare(List<Source> having, @Nullable PartitionLayout layout) {
+        int firstIndex = 0;
+        for (Source source : having) {
+            compare(source, firstIndex, layout);
+            firstIndex += source.catalog.partitions(topic).size();
+        }
+    }
+
+    /** @param firstIndex the number of the topic's partitions in earlier sources */
+    private void compare(Source source, int firstIndex, @Nullable PartitionLayout layout) {
         Set<Long> delayed = new HashSet<>();
         source.catalog.forEachDelayed(timer -> {
             StoredMessage stored = timer.message();
@@ -198,7 +210,7 @@ public final class TopicAppend {
         List<Partition> partitions = source.catalog.partitions(topic);
         for (int i = 0; i < partitions.size(); i++) {
             Partition partition = partitions.get(i);
-            int index = sources.indexOf(source) * partitions.size() + i;
+            int index = firstIndex + i;
             var batches = new Batches();
             long unused = source.endpoint.readFrom(partition, 0, stored -> {
                 if (delayed.remove(fingerprint(stored)) || !isMissing(fingerprint(stored)) || layout == null) {
@@ -208,7 +220,8 @@ public final class TopicAppend {
                     throw CopiedMessages.codecMissing(stored.id(), topic);
                 }
                 Message message = copyOf(stored, partition.toString(), stored.offset());
-                boolean isPlaced = BY_KEY.isBound(message) || layout.kind() == PartitionLayout.Kind.PRIORITIES;
+                boolean followsKey = keepsPartitions ? message.orderingGroup().isPresent() : BY_KEY.isBound(message);
+                boolean isPlaced = followsKey || layout.kind() == PartitionLayout.Kind.PRIORITIES;
                 batches.add(
                         isPlaced
                                 ? layout.targetOf(message, stored.id())

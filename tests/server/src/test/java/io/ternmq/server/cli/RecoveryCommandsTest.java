@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Partition;
+import io.ternmq.Producer;
+import io.ternmq.QueueSelectors;
 import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
@@ -19,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -81,6 +86,37 @@ class RecoveryCommandsTest {
             tern.succeed(restore + " --as recovered");
             assertThat(mq.admin().topic("recovered").orElseThrow().messages()).isEqualTo(20);
             assertThat(folder.toFile().list()).containsExactlyInAnyOrder("data", "backups");
+        }
+    }
+
+    /** Kafka's and RocketMQ's producers map keys to partitions by rules of their own. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aRecoveredKeyReturnsToThePartitionThatItsProducerChose(int shards) throws Exception {
+        Path backups = folder.resolve("backups");
+        try (var server = ServerFixture.start(
+                        folder.resolve("data"),
+                        "server.shards=" + shards,
+                        "broker.port=" + NodePorts.find(1).get(0),
+                        "grpc.enabled=false",
+                        "mqtt.enabled=false");
+                TernMQ mq = TernMQ.at("tern://" + server.address()).open()) {
+            var tern = new ServerCommands(server.address());
+            mq.admin().putTopic("orders", 3);
+            Producer producer = mq.producer().selector(QueueSelectors.inTurn()).open();
+            Map<String, Partition> chosen = new HashMap<>();
+            for (int key = 0; key < 12; key++) {
+                Message message = Message.to("orders").key("key-" + key).body("key-" + key);
+                chosen.put("key-" + key, producer.send(message).partition());
+            }
+            tern.succeed("backup " + backups);
+            mq.admin().deleteTopic("orders");
+
+            tern.succeed("restore " + backups + " --topic orders --work-dir " + folder);
+
+            assertThat(mq.admin().messages("orders").browse(MessageSelection.ALL))
+                    .hasSameSizeAs(chosen.keySet())
+                    .allSatisfy(message -> assertThat(message.partition()).isEqualTo(chosen.get(message.text())));
         }
     }
 
