@@ -61,6 +61,8 @@ public final class Messaging {
     /** The result if a group has no committed offset, or if a partition has no message. */
     public static final long NONE = Offsets.NONE;
 
+    private static final int NO_PRIORITIES = -1;
+
     final ShardRouter router;
     final ShardChooser chooser;
     private final Node node;
@@ -308,7 +310,7 @@ public final class Messaging {
         if (shards.size() > 1) {
             int turn = rotate(shards, receive);
             int factor = priorityFactor(receive);
-            if (factor > 0) {
+            if (factor != NO_PRIORITIES) {
                 var pending = new PriorityReceive(caller, receive, shards, factor, turn, node::timeMs, callback);
                 pending.start();
                 return pending::cancel;
@@ -336,8 +338,8 @@ public final class Messaging {
      * @return false, without running the callback, unless the receive takes priorities from several shards
      */
     public boolean rankQueues(Caller caller, LocalShard shard, Receive receive, Consumer<List<RankedQueue>> callback) {
-        int factor = router.count() == 1 || receive.isOrdered() ? 0 : priorityFactor(receive);
-        if (factor == 0) {
+        int factor = router.count() == 1 || receive.isOrdered() ? NO_PRIORITIES : priorityFactor(receive);
+        if (factor == NO_PRIORITIES) {
             return false;
         }
         check(caller, shard, receive.group(), receive.topic(), Receive.ANY_QUEUE);
@@ -355,13 +357,13 @@ public final class Messaging {
         Catalog catalog = router.metadata().catalog();
         Topic topic = catalog.topic(receive.topic());
         if (topic == null || !topic.isPrioritized()) {
-            return 0;
+            return NO_PRIORITIES;
         }
         GroupConfig group = catalog.group(receive.group());
         if (group == null) {
             return Priority.FACTOR_MAX;
         }
-        return group.ordered() ? 0 : Priority.factor(group.attributes());
+        return group.ordered() ? NO_PRIORITIES : Priority.factor(group.attributes());
     }
 
     /** Waits until the receive would get a message, without leasing it. */

@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PriorityReceiveTest {
 
@@ -102,8 +104,9 @@ final class PriorityReceiveTest {
         assertThat(receiveEach(2, 1)).containsExactly(4, 1);
     }
 
-    @Test
-    void thePriorityFactorKeepsLowPrioritiesOfAnotherShardFromStarving() {
+    @ParameterizedTest
+    @CsvSource({"100, 0", "50, 2", "0, 4"})
+    void thePriorityFactorKeepsLowPrioritiesFromStarving(String factor, int lowOfEight) {
         createTopic("PRIORITY");
         GroupConfig base = GroupConfig.of("workers");
         var group = new GroupConfig(
@@ -114,14 +117,19 @@ final class PriorityReceiveTest {
                 base.retryQueues(),
                 base.retryMax(),
                 true,
-                Map.of(Priority.FACTOR, "50"),
+                Map.of(Priority.FACTOR, factor),
                 base.retryPolicy());
         IntStream.range(0, SHARDS)
                 .forEach(shard -> node.<GroupConfig>ask(shard, outcome -> StateCommands.putGroup(group, outcome)));
-        send(0, 7, 7, 7, 7, 7, 7, 7, 7);
-        send(1, 0, 0, 0, 0, 0, 0, 0, 0);
+        for (int i = 0; i < 8; i++) {
+            send(0, 7, 0);
+            send(1, 7, 0);
+        }
 
-        assertThat(receiveEach(8, 1)).containsExactlyInAnyOrder(7, 7, 7, 7, 7, 7, 0, 0);
+        assertThat(receiveEach(8, 1))
+                .hasSize(8)
+                .filteredOn(priority -> priority == 0)
+                .hasSize(lowOfEight);
     }
 
     @Test
