@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param language the language of its client library
  * @param version its protocol-specific version number
  * @param since when it joined its first group; null if it has just left
- * @param addresses its address as each shard sees it; null if there is only one shard
+ * @param addresses the remote address of each of its connections; null if there is only one shard and connection
  */
 public record MemberView(
         @Name String group,

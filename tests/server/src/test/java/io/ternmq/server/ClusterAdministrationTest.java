@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ternmq.TernMQ;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.node.ShardHandle;
 import java.io.IOException;
@@ -47,8 +48,26 @@ class ClusterAdministrationTest {
                     check(new HttpApi(shardPort - HTTP_PORT_BELOW, ""), "orders-" + shardPort, ports);
                 }
             }
+            assertOneMemberPerClient(ports.get(0));
         } finally {
             servers.forEach(ClusteredServer::close);
+        }
+    }
+
+    /** A client registers with the leader, and again through the follower that routes list as a second broker. */
+    private static void assertOneMemberPerClient(int port) {
+        var api = new HttpApi(port - HTTP_PORT_BELOW, "");
+        try (TernMQ mq = TernMQ.at("tern://127.0.0.1:" + port)
+                .set("request.timeout", "30s")
+                .open()) {
+            mq.admin().putTopic("jobs", 1);
+            var unused = mq.consumer("workers").on("jobs", job -> {}).start();
+            await().atMost(LONGEST).ignoreExceptions().untilAsserted(() -> {
+                JsonNode members = api.get("groups/workers/members").get("items");
+                assertThat(members).hasSize(1);
+                assertThat(members.get(0).get("addresses")).hasSizeGreaterThan(BROKERS.size());
+                assertThat(api.get("groups/workers").get("members").asInt()).isOne();
+            });
         }
     }
 

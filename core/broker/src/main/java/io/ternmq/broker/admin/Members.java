@@ -19,10 +19,13 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.request.Callback;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists connected clients and sends admin requests to them. Admin threads only. */
@@ -43,7 +46,7 @@ public final class Members implements MemberAdmin {
         Membership membership = shard.membership();
         List<MemberView> all = new ArrayList<>();
         for (ConsumerGroupView group : membership.consumerGroups()) {
-            group.members().forEach(member -> all.add(view(group.name(), MemberView.Role.CONSUMER, member)));
+            all.addAll(views(group.name(), MemberView.Role.CONSUMER, group.members()));
         }
         CoordinatedMembers coordinated = shard.broker().coordinatedMembers();
         for (String group : only.isEmpty() ? coordinated.groups() : Set.of(only)) {
@@ -52,15 +55,14 @@ public final class Members implements MemberAdmin {
         membership.pollers().all().forEach(poller -> all.add(view(poller)));
         membership
                 .producerGroups()
-                .forEach((group, members) ->
-                        members.forEach(member -> all.add(view(group, MemberView.Role.PRODUCER, member))));
+                .forEach((group, members) -> all.addAll(views(group, MemberView.Role.PRODUCER, members)));
         all.removeIf(member -> !only.isEmpty() && !member.group().equals(only));
         return Page.byName(all, member -> member.key() + ' ' + member.address(), page);
     }
 
     public int consumerCount(String group) {
         ConsumerGroupView found = shard.membership().consumers(group);
-        return (found == null ? 0 : found.members().size())
+        return (found == null ? 0 : byClient(found.members()).size())
                 + pollers(group).size()
                 + shard.broker().coordinatedMembers().count(group);
     }
@@ -71,7 +73,7 @@ public final class Members implements MemberAdmin {
                 shard.membership().consumers(shard.group(group).name());
         List<MemberView> all = new ArrayList<>();
         if (found != null) {
-            found.members().forEach(member -> all.add(view(group, MemberView.Role.CONSUMER, member)));
+            all.addAll(views(group, MemberView.Role.CONSUMER, found.members()));
         }
         shard.broker().coordinatedMembers().of(group).forEach(member -> all.add(view(group, member)));
         pollers(group).forEach(poller -> all.add(view(poller)));
@@ -111,7 +113,31 @@ public final class Members implements MemberAdmin {
         return shard.label() == null ? null : List.of(address);
     }
 
-    private MemberView view(String group, MemberView.Role role, Member member) {
+    /**
+     * In a cluster, a client also registers through the follower that routes list as a second broker. The same id on
+     * two hosts stays two members, so that operators can see the clash.
+     */
+    static Collection<List<Member>> byClient(List<Member> members) {
+        return members.stream()
+                .collect(Collectors.groupingBy(Members::clientKey, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    private static String clientKey(Member member) {
+        String address = member.connection().remoteAddress();
+        return address.substring(0, address.lastIndexOf(':') + 1) + member.clientId();
+    }
+
+    private List<MemberView> views(String group, MemberView.Role role, List<Member> members) {
+        return byClient(members).stream()
+                .map(ofClient -> view(group, role, ofClient))
+                .toList();
+    }
+
+    private MemberView view(String group, MemberView.Role role, List<Member> ofClient) {
+        Member member = ofClient.get(0);
+        List<String> addresses =
+                ofClient.stream().map(each -> each.connection().remoteAddress()).toList();
         long presentMs = shard.membership().presentMs(member.connection());
         return new MemberView(
                 group,
@@ -121,7 +147,7 @@ public final class Members implements MemberAdmin {
                 member.language(),
                 member.version(),
                 presentMs < 0 ? null : Instant.ofEpochMilli(shard.timeMs() - presentMs),
-                addresses(member.connection().remoteAddress()));
+                addresses.size() == 1 ? addresses(addresses.get(0)) : addresses);
     }
 
     @Override

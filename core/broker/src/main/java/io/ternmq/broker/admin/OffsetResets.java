@@ -139,9 +139,9 @@ public final class OffsetResets implements OffsetAdmin {
     private void rejectIfPullConsumers(String group) {
         ConsumerGroupView members = shard.membership().consumers(group);
         if (members != null && members.kind().fetch() == ConsumerKind.Fetch.PULL) {
-            throw AdminErrors.illegal(
-                    "members of " + group + ": " + members.members().size()
-                            + " pull consumers are connected and would ignore the reset; stop them first");
+            throw AdminErrors.illegal("members of " + group + ": "
+                    + Members.byClient(members.members()).size()
+                    + " pull consumers are connected and would ignore the reset; stop them first");
         }
     }
 
@@ -149,9 +149,9 @@ public final class OffsetResets implements OffsetAdmin {
     private void rejectIfOffsetReaders(String group) {
         ConsumerGroupView members = shard.membership().consumers(group);
         if (members != null && members.kind().fetch() != ConsumerKind.Fetch.LEASE) {
-            throw AdminErrors.illegal(
-                    "members of " + group + ": " + members.members().size()
-                            + " are connected that read by offset; stop them, or use an offset reset, which notifies them");
+            throw AdminErrors.illegal("members of " + group + ": "
+                    + Members.byClient(members.members()).size()
+                    + " are connected that read by offset; stop them, or use an offset reset, which notifies them");
         }
     }
 
