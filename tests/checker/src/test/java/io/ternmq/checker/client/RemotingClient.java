@@ -118,6 +118,9 @@ public final class RemotingClient implements Client {
         configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(2);
+        // A pull from a killed leader fails after 30 s. The default delay of 3 s on top could exceed the recovery
+        // limit.
+        consumer.setPullTimeDelayMillsWhenException(250);
         consumer.setMaxReconsumeTimes(subscriber.attempts() - 1);
         consumer.setSuspendCurrentQueueTimeMillis(Subscriber.RETRY_DELAY.toMillis());
         consumer.subscribe(subscriber.topic(), "*");
