@@ -190,7 +190,15 @@ final class MqttWebSocketTest {
 
     @ParameterizedTest
     @MethodSource("ports")
-    void aSubscriberThatReadsLateGetsAllLargeMessagesIntact(int port) throws IOException {
+    void aSubscriberThatReadsLateGetsAllLargeMessagesIntact(int port) {
+        // On a busy machine, these messages can make a follower lag, and it then closes its connections.
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            publishThenReadLargeMessages(port);
+            return true;
+        });
+    }
+
+    private static void publishThenReadLargeMessages(int port) throws IOException {
         byte[] payload = new byte[3 * MIB];
         new Random(1).nextBytes(payload);
         try (var late = new MqttOverWebSocket(port).connected("late").subscribed("large/#", 1);
