@@ -101,10 +101,24 @@ public record TraceRules(Storage storage) {
     }
 
     private GroupTrace trace(String group) {
-        MessageView message = storage.message();
-        List<Copy> copies = storage.copies(group).stream()
-                .filter(copy -> message.topic().equals(copy.originTopic))
+        List<Copy> copies = copies(group);
+        GroupTrace trace = trace(group, copies);
+        if (trace.standing() != Standing.DONE) {
+            return trace;
+        }
+        // A failure after the copies were read ends the lease too, and looks like an acknowledgement.
+        List<Copy> current = copies(group);
+        return current.size() > copies.size() ? trace(group, current) : trace;
+    }
+
+    private List<Copy> copies(String group) {
+        return storage.copies(group).stream()
+                .filter(copy -> storage.message().topic().equals(copy.originTopic))
                 .toList();
+    }
+
+    private GroupTrace trace(String group, List<Copy> copies) {
+        MessageView message = storage.message();
         var attempts = new Attempts(
                 group,
                 copies.stream().filter(Copy::isFailure).map(Copy::failure).toList());

@@ -26,6 +26,7 @@ class TraceRulesTest implements TraceRules.Storage {
 
     private final MessageView message = stored("orders", 10, 0);
     private final List<Copy> copies = new ArrayList<>();
+    private final List<Copy> copiesDuringTrace = new ArrayList<>();
     private final Map<String, Progress> progressByTopic = new HashMap<>();
 
     @Test
@@ -65,6 +66,13 @@ class TraceRulesTest implements TraceRules.Storage {
 
         progressByTopic.put("orders", heldSince(Instant.ofEpochMilli(30)));
         assertThat(trace().standing()).isEqualTo(Standing.HELD);
+    }
+
+    @Test
+    void messageThatIsDeadLetteredDuringTheTraceIsNotDone() {
+        copiesDuringTrace.add(new Copy(stored("dead", 20, 0), true, "orders", null, null));
+
+        assertThat(trace().standing()).isEqualTo(Standing.DEAD);
     }
 
     private GroupTrace trace() {
@@ -118,6 +126,8 @@ class TraceRulesTest implements TraceRules.Storage {
 
     @Override
     public Progress progress(String group, MessageView stored) {
+        copies.addAll(copiesDuringTrace);
+        copiesDuringTrace.clear();
         return progressByTopic.getOrDefault(stored.topic(), ACKNOWLEDGED);
     }
 

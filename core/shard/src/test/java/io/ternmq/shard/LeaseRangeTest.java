@@ -14,11 +14,11 @@ import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.Leases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -154,7 +154,7 @@ class LeaseRangeTest {
                 case 19, 20 -> group.change(one, 1 + random.nextInt(3_000));
                 case 21 -> group.bury(one);
                 case 22 ->
-                    shard.<Optional<LeaseSnapshot>>ask(
+                    shard.<Leases.MessageProgress>ask(
                             outcome -> shard.shard().leases().find(queue, one.offset(), outcome));
                 case 23 ->
                     shard

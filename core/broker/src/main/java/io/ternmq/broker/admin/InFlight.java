@@ -2,13 +2,12 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.Given;
+import io.ternmq.admin.common.TraceRules;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.Leases;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Lists a group's in-flight (unacknowledged) messages. Admin threads only. */
 final class InFlight {
@@ -26,12 +25,11 @@ final class InFlight {
         return open.stream().map(this::view).toList();
     }
 
-    /** Returns the lease state of a message; null if it is not in flight. */
-    @Nullable
-    Given find(QueueRef queue, long offset) {
-        Optional<LeaseSnapshot> open =
+    TraceRules.Progress progress(QueueRef queue, long offset) {
+        Leases.MessageProgress found =
                 shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
-        return open.map(this::view).orElse(null);
+        LeaseSnapshot lease = found.lease();
+        return new TraceRules.Progress(found.isDelivered(), lease == null ? null : view(lease));
     }
 
     OffsetAdmin.Checkpoint checkpoint(QueueRef queue) {

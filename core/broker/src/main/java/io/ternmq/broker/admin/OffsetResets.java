@@ -6,19 +6,16 @@ import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ResetPlan;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.protocol.member.ConsumerKind;
-import io.ternmq.protocol.receive.LeaseHandle;
-import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.CommittedOffset;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -161,12 +158,9 @@ public final class OffsetResets implements OffsetAdmin {
         Topic topic = shard.topic(topicName);
         ShardAccess.requireQueue(topic, queueId);
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), queueId);
-        Optional<LeaseSnapshot> open =
-                shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
-        if (open.isPresent()) {
-            LeaseHandle handle =
-                    new LeaseHandle(queue, new long[] {offset}, open.get().sinceMs());
-            shard.<LeaseStatus>execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
+        Leases.MessageProgress before = shard.changeGroup(
+                queue.group(), outcome -> shard.shard().leases().skip(queue, offset, outcome));
+        if (before.lease() != null) {
             return;
         }
         long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), queueId));
@@ -174,6 +168,9 @@ public final class OffsetResets implements OffsetAdmin {
         if (offset != first) {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
+        }
+        if (before.isDelivered()) {
+            return; // acknowledged but not yet committed; a reset would redeliver the later messages
         }
         rejectIfOffsetReaders(queue.group());
         store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), queueId, offset + 1)));

@@ -62,12 +62,7 @@ record Traces(ShardAccess shard, MessageView message) implements TraceRules.Stor
 
     @Override
     public TraceRules.Progress progress(String group, MessageView stored) {
-        QueueRef queue = new QueueRef(group, stored.topic(), stored.partition());
-        long committed = shard.progress(all -> all.get(group, stored.topic(), stored.partition()));
-        long deliveredUpTo = shard.execute(outcome -> shard.shard().leases().deliveredUpTo(queue, outcome));
-        // The lease is read last, so that a message that is delivered meanwhile does not seem acknowledged.
-        return new TraceRules.Progress(
-                stored.offset() < Math.max(committed, deliveredUpTo), new InFlight(shard).find(queue, stored.offset()));
+        return new InFlight(shard).progress(new QueueRef(group, stored.topic(), stored.partition()), stored.offset());
     }
 
     /** The key index does not list a message that waits in a delay level under its destination topic. */

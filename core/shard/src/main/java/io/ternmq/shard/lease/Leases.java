@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -276,12 +275,32 @@ public final class Leases {
                         .toList());
     }
 
-    /** Looks up a message's lease. The result is empty if the message is not in flight. */
-    public Command find(QueueRef queue, long offset, Outcome<Optional<LeaseSnapshot>> outcome) {
-        return StateCommand.read(outcome, d -> {
-            QueueLeases leases = topics.get(queue);
-            MessageLease messageLease = leases == null ? null : leases.lease(offset);
-            return Optional.ofNullable(messageLease).map(MessageLease::view);
+    /**
+     * A group's progress at one message, at one moment.
+     *
+     * @param isDelivered whether the group has received or skipped it
+     * @param lease null unless it is in flight
+     */
+    public record MessageProgress(
+            boolean isDelivered, @Nullable LeaseSnapshot lease) {}
+
+    /** Reads the leases and the committed offset together, because a commit drops the leases of an idle queue. */
+    public Command find(QueueRef queue, long offset, Outcome<MessageProgress> outcome) {
+        return StateCommand.read(outcome, d -> find(queue, offset));
+    }
+
+    /**
+     * Acknowledges a message if it is in flight, whoever holds it.
+     *
+     * @param outcome receives the progress before the change
+     */
+    public Command skip(QueueRef queue, long offset, Outcome<MessageProgress> outcome) {
+        return StateCommand.write(outcome, d -> {
+            MessageProgress before = find(queue, offset);
+            if (before.lease != null) {
+                acknowledge(new LeaseHandle(queue, new long[] {offset}, before.lease.sinceMs()), d);
+            }
+            return before;
         });
     }
 
@@ -306,14 +325,6 @@ public final class Leases {
                                     .sorted(Comparator.comparingLong(MessageLease::offset))
                                     .map(MessageLease::view)
                                     .toList());
-        });
-    }
-
-    /** Finds the first offset never delivered to the group; 0 if the group does not lease the queue. */
-    public Command deliveredUpTo(QueueRef queue, Outcome<Long> outcome) {
-        return StateCommand.read(outcome, d -> {
-            QueueLeases leases = topics.get(queue);
-            return leases == null ? 0L : leases.nextOffset();
         });
     }
 
@@ -496,7 +507,6 @@ public final class Leases {
      * expired: an embedded queue may die of the next message, and must not count that against this one.
      */
     private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
-
         List<MessageLease> recorded = new ArrayList<>(0);
         LeaseStatus status = topics.forEachLease(handle, (queue, messageLease) -> {
             if (messageLease.hasExpired() || (isReplicated && messageLease.hasPersistedDeadline())) {
@@ -513,6 +523,14 @@ public final class Leases {
             }
         }
         return status;
+    }
+
+    private MessageProgress find(QueueRef queue, long offset) {
+        QueueLeases leases = topics.get(queue);
+        MessageLease lease = leases == null ? null : leases.lease(offset);
+        boolean isDelivered = offset < progress.get(queue.group(), queue.topic(), queue.queueId())
+                || (leases != null && offset < leases.nextOffset());
+        return new MessageProgress(isDelivered, lease == null ? null : lease.view());
     }
 
     private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {
