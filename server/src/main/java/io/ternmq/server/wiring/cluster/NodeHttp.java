@@ -10,9 +10,10 @@ import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.server.settings.HttpPlan;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.wiring.NodeRuntime;
+import io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata;
+import io.ternmq.server.wiring.cluster.HttpModeSwitch.Mode;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,13 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeHttp implements HttpGate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
     private static final long CHECK_MS = 500;
-    /**
-     * How long a leader may be missing before this node changes how it handles HTTP requests. Longer than an election
-     * takes.
-     */
-    private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
-
-    private static final long LAGGING_NS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeRuntime runtime;
     private final @Nullable HttpPlan plan;
@@ -41,20 +35,11 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
     /** The metadata shard's ports; null until this node has joined its cluster. */
     private volatile @Nullable RelayedPorts relay;
 
-    private volatile Mode mode = Mode.UNAVAILABLE;
+    private final HttpModeSwitch modes = new HttpModeSwitch(this::disconnectClients);
     private final Set<Integer> shardPorts = new HashSet<>();
     private final CatchUpLatch catchUp = new CatchUpLatch();
     private volatile boolean hasAllShards;
     private volatile boolean isStopping;
-    private long notLaggingNs;
-    private long metadataLedNs;
-    private long anyLedNs;
-
-    private enum Mode {
-        UNAVAILABLE,
-        SERVED_HERE,
-        RELAYED
-    }
 
     /** @throws SettingException if a port is in use */
     public NodeHttp(NodeRuntime runtime) {
@@ -76,7 +61,7 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
     public void start(RelayedPorts metadataPorts) {
         serveShards();
         synchronized (this) {
-            notLaggingNs = metadataLedNs = anyLedNs = runtime.nanoClock().nanoTime();
+            modes.start(runtime.nanoClock().nanoTime());
             relay = metadataPorts;
         }
         checkPeriodically();
@@ -137,11 +122,26 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
 
     private synchronized Mode update() {
         updateCatchUp();
-        Mode next =
-                relay == null ? Mode.UNAVAILABLE : nextMode(runtime.nanoClock().nanoTime());
-        Mode before = mode;
-        mode = next;
-        if (next == Mode.RELAYED && before != next && server != null) {
+        return relay == null
+                ? Mode.UNAVAILABLE
+                : modes.update(
+                        metadata(), catchUp.isCaughtUp(), runtime.nanoClock().nanoTime());
+    }
+
+    private Metadata metadata() {
+        ShardRouter router = runtime.node().router();
+        ShardHandle metadata = router.metadata();
+        if (metadata.isLeaderOutdated()) {
+            return Metadata.LEADER_OUTDATED;
+        }
+        if (isLed(metadata)) {
+            return metadata.isCatalogCurrent() ? Metadata.CURRENT : Metadata.LAGGING;
+        }
+        return router.shards().stream().anyMatch(NodeHttp::isLed) ? Metadata.LEADERLESS : Metadata.CUT_OFF;
+    }
+
+    private void disconnectClients() {
+        if (server != null) {
             LOG.info(
                     "Relaying HTTP to the leader, because {}",
                     runtime.node().router().metadata().isLeaderOutdated()
@@ -149,30 +149,6 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
                             : isStopping ? "this node is stopping" : "this node's replica lags");
             server.disconnectClients();
         }
-        return next;
-    }
-
-    private Mode nextMode(long nowNs) {
-        ShardRouter router = runtime.node().router();
-        ShardHandle metadata = router.metadata();
-        boolean isLagging = isLed(metadata) && !metadata.isCatalogCurrent();
-        notLaggingNs = isLagging ? notLaggingNs : nowNs;
-        if (isLed(metadata) || metadata.isLeaderOutdated()) {
-            metadataLedNs = anyLedNs = nowNs;
-            if (metadata.isLeaderOutdated()) {
-                return Mode.RELAYED;
-            }
-            if (nowNs - notLaggingNs >= LAGGING_NS_MAX) {
-                return catchUp.isCaughtUp() ? Mode.RELAYED : Mode.UNAVAILABLE;
-            }
-            return isLagging ? mode : Mode.SERVED_HERE;
-        }
-        boolean isAnyLed = router.shards().stream().anyMatch(NodeHttp::isLed);
-        anyLedNs = isAnyLed ? nowNs : anyLedNs;
-        if (nowNs - anyLedNs >= LEADERLESS_NS_MAX) {
-            return Mode.UNAVAILABLE;
-        }
-        return isAnyLed && nowNs - metadataLedNs >= LEADERLESS_NS_MAX ? Mode.SERVED_HERE : mode;
     }
 
     private static boolean isLed(ShardHandle shard) {
@@ -180,7 +156,7 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
     }
 
     private Mode mode() {
-        return mode == Mode.SERVED_HERE ? Mode.SERVED_HERE : update();
+        return modes.mode() == Mode.SERVED_HERE ? Mode.SERVED_HERE : update();
     }
 
     /** Returns whether requests are served, here or by the leader. */
