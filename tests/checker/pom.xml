@@ -148,6 +148,17 @@
           <systemPropertyVariables>
             <ternmq.dist>${project.basedir}/../../server/target/dist</ternmq.dist>
           </systemPropertyVariables>
+          <properties>
+            <!-- Only tests that ask for it run side by side. -->
+            <configurationParameters combine.self="override">
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+              jqwik.database = target/jqwik-database
+              jqwik.reporting.onlyfailures = true
+            </configurationParameters>
+          </properties>
         </configuration>
       </plugin>
     </plugins>

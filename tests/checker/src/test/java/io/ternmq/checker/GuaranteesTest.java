@@ -48,14 +48,20 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Short runs with fixed seeds. Together they cover every target and every fault, except the steps of growth. */
 class GuaranteesTest {
     private static final Path RUNS = Path.of("target", "runs");
+    private static final String PROCESSORS = "processors";
 
-    static List<Scenario> scenarios() {
+    /** Scenarios that occupy two processors. */
+    static List<Scenario> clusters() {
         return List.of(
                 once(
                         Deployment.CLUSTER,
@@ -74,13 +80,18 @@ class GuaranteesTest {
                         POWER_LOSS,
                         CLOCK_JUMP,
                         INTERRUPTED_REPAIR),
-                once(Deployment.SPREAD, RESIZE, REPLACEMENT, ONE_WAY_PARTITION, FULL_PARTITION),
-                once(Deployment.SERVER, RESTORE, INDEX_CORRUPTION, FULL_DISK, CLIENT_KILL, RESTART, ADD_SHARD),
-                once(Deployment.FILE, CRASH_POINT, SLOW_DISK, POWER_LOSS),
-                once(Deployment.POSTGRESQL, ASYNCHRONOUS_FAILOVER, READ_ONLY, CLIENT_PAUSE, PACKET_LOSS),
+                once(Deployment.SPREAD, RESIZE, REPLACEMENT, ONE_WAY_PARTITION, FULL_PARTITION));
+    }
+
+    /** Scenarios that occupy one processor, and so run two at a time. */
+    static List<Scenario> others() {
+        return List.of(
                 once(Deployment.MYSQL, ASYNCHRONOUS_FAILOVER, LOCKOUT, DEADLOCKS),
+                once(Deployment.SERVER, RESTORE, INDEX_CORRUPTION, FULL_DISK, CLIENT_KILL, RESTART, ADD_SHARD),
+                once(Deployment.BACKUPS, BACKUP, POINT_IN_TIME_RESTORE, TOPIC_RECOVERY, LOST_DISKS, CLOCK_JUMP),
+                once(Deployment.POSTGRESQL, ASYNCHRONOUS_FAILOVER, READ_ONLY, CLIENT_PAUSE, PACKET_LOSS),
                 once(Deployment.MARIADB, SWITCHOVER, KILL, DEADLOCKS),
-                once(Deployment.BACKUPS, BACKUP, POINT_IN_TIME_RESTORE, TOPIC_RECOVERY, LOST_DISKS, CLOCK_JUMP));
+                once(Deployment.FILE, CRASH_POINT, SLOW_DISK, POWER_LOSS));
     }
 
     /** Returns the shortest run in which all the faults occur. */
@@ -99,7 +110,8 @@ class GuaranteesTest {
 
     @Test
     void theScenariosCoverEveryTargetAndFault() {
-        List<Scenario> all = new ArrayList<>(scenarios());
+        List<Scenario> all = new ArrayList<>(clusters());
+        all.addAll(others());
         all.add(growth());
 
         assertThat(all).extracting(Scenario::target).contains(Deployment.values());
@@ -109,8 +121,22 @@ class GuaranteesTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("scenarios")
+    @MethodSource("clusters")
+    @ResourceLock(value = PROCESSORS, mode = ResourceAccessMode.READ_WRITE)
+    void noGuaranteeBreaksInACluster(Scenario scenario) throws Exception {
+        check(scenario);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("others")
+    @ResourceLock(value = PROCESSORS, mode = ResourceAccessMode.READ)
+    @Execution(ExecutionMode.CONCURRENT)
     void noGuaranteeBreaks(Scenario scenario) throws Exception {
+        check(scenario);
+    }
+
+    private static void check(Scenario scenario) throws Exception {
         List<String> missing = Sandbox.missing(scenario);
         assumeTrue(missing.isEmpty(), "needs " + missing);
         Sandbox.prepare();

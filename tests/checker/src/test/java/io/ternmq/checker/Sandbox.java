@@ -22,6 +22,8 @@ final class Sandbox {
             List.of("unshare", "setpriv", "ip", "nft", "gcc", "mkfs.ext4", "xfs_io", "openssl", "faketime");
     private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(4);
 
+    private static boolean isPrepared;
+
     /** @param directory holds the logs and the history of a failed run */
     record Result(boolean passed, String report, Path directory) {
         String summary() {
@@ -61,7 +63,10 @@ final class Sandbox {
     }
 
     /** Creates the servers' class archives, which several runs would otherwise do at once. */
-    static void prepare() throws IOException, InterruptedException {
+    static synchronized void prepare() throws IOException, InterruptedException {
+        if (isPrepared) {
+            return;
+        }
         for (Version version :
                 Stream.concat(Stream.of(current()), released().stream()).toList()) {
             var prepare = new ProcessBuilder(
@@ -77,6 +82,7 @@ final class Sandbox {
                     .start()
                     .waitFor();
         }
+        isPrepared = true;
     }
 
     static Result run(Scenario scenario, Path parent) throws IOException, InterruptedException {
