@@ -290,6 +290,7 @@ class FollowerReadsTest {
         long position =
                 consumer.pull(queue, "*", BATCH + 1, 1).getMsgFoundList().get(0).getCommitLogOffset();
         pullUntilRedirected(consumer, queue);
+        long followerId = brokerId(consumer, queue);
         ServerProcess follower = follower(consumer, queue);
         try (Stream<Path> segments = Files.list(follower.segments());
                 var first = new RandomAccessFile(
@@ -298,10 +299,14 @@ class FollowerReadsTest {
             first.writeLong(-1);
         }
 
-        assertThat(pullFrom(consumer, queue, BATCH))
-                .extracting(FollowerReadsTest::number)
-                .isEqualTo(numbers(BATCH, 1));
-        assertThat(Files.readString(follower.log())).contains("the leader serves the reads");
+        // The leader serves a whole pass if the follower's last offer is late.
+        Waiting.soon().pollInterval(Duration.ofMillis(200)).pollInSameThread().until(() -> {
+            consumer.getDefaultMQPullConsumerImpl().getPullAPIWrapper().updatePullFromWhichNode(queue, followerId);
+            assertThat(pullFrom(consumer, queue, BATCH))
+                    .extracting(FollowerReadsTest::number)
+                    .isEqualTo(numbers(BATCH, 1));
+            return Files.readString(follower.log()).contains("the leader serves the reads");
+        });
     }
 
     @Test
