@@ -5,6 +5,7 @@ import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin.Edit;
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -128,6 +129,11 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
      */
     protected abstract ResendResult resend(Resend resend, long offset);
 
+    /** Resends a dead letter that was just read. Override this if another one can have taken its offset since. */
+    protected ResendResult resend(Resend resend, MessageView letter) {
+        return resend(resend, letter.offset());
+    }
+
     /** @throws AdminException if the group has no dead-letter topic */
     protected final T topic(String group) {
         T topic = find(group);
@@ -203,12 +209,11 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
 
     private DeadLetter resendNamed(Resend resend, String id) {
         DeadLetter before = get(resend.group(), id);
-        resendOrThrow(resend, before.message().offset());
+        requireSent(resend(resend, before.message()));
         return before;
     }
 
-    private void resendOrThrow(Resend resend, long offset) {
-        ResendResult result = resend(resend, offset);
+    private static void requireSent(ResendResult result) {
         if (result != ResendResult.SENT) {
             String problem = result == ResendResult.MARKED ? "it was redriven before" : "it no longer exists";
             throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", problem);
@@ -233,7 +238,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         for (long offset : batch.offsets()) {
             String problem = null;
             try {
-                resendOrThrow(resend, offset);
+                requireSent(resend(resend, offset));
             } catch (AdminException rejection) {
                 problem = rejection.detail();
             } catch (RuntimeException failure) {

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterQueue;
 import io.ternmq.Filter;
+import io.ternmq.InvalidRequestException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.engine.GroupMember;
@@ -24,13 +29,16 @@ import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,6 +138,77 @@ class LostCommitsTest {
                     .asString(UTF_8)
                     .isEqualTo("unpayable");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theHandleOfALostDeadLetterDoesNotSelectItsSuccessor(DatabaseKind kind) {
+        try (TernMQ mq = open(DatabaseServer.shared(kind), "losth_");
+                Receiver receiver = mq.receiver("billing", "orders").open()) {
+            DeadLetterQueue dead = mq.admin().deadLetters("billing");
+            String lost = deadLetter(mq, receiver, "lost").handle();
+
+            assertThatThrownBy(() -> dead.retry(lost, message -> {
+                        DatabaseServer.shared(kind).execute(lossOfDeadLetters(kind, "losth_"));
+                        DeadLetter unused = deadLetter(mq, receiver, "successor");
+                        return message.body("edited");
+                    }))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining(lost);
+
+            assertThat(dead.find(lost)).isEmpty();
+            assertThat(dead.unresolved()).isOne();
+            // Earlier versions gave out handles without a store time.
+            assertThat(dead.find("%DLQ%billing/database/0/0")
+                            .orElseThrow()
+                            .message()
+                            .text())
+                    .isEqualTo("successor");
+        }
+    }
+
+    @Test
+    void aRedriveThatOverlapsTheLossOfItsDeadLetterDoesNotResolveTheNextOne() throws SQLException {
+        DatabaseServer database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
+        try (TernMQ mq = open(database, "lostm_");
+                Receiver receiver = mq.receiver("billing", "orders").open();
+                Connection failover = database.connect();
+                Statement statement = failover.createStatement()) {
+            DeadLetterQueue dead = mq.admin().deadLetters("billing");
+            String lost = deadLetter(mq, receiver, "lost").handle();
+            failover.setAutoCommit(false);
+            statement.execute("LOCK TABLE lostm_once IN SHARE MODE");
+            CompletableFuture<Void> redrive = CompletableFuture.runAsync(
+                    () -> dead.redrive(lost, message -> message), task -> new Thread(task).start());
+            String waiting = "SELECT count(*) FROM pg_stat_activity"
+                    + " WHERE wait_event_type = 'Lock' AND query LIKE 'INSERT INTO lostm_once%'";
+            await().atMost(Delivered.TIMEOUT).until(() -> Queries.number(database.url(), waiting) == 1);
+
+            database.execute(lossOfDeadLetters(DatabaseKind.POSTGRESQL, "lostm_"));
+            failover.commit();
+
+            assertThatThrownBy(redrive::join).hasCauseInstanceOf(InvalidRequestException.class);
+            assertThat(deadLetter(mq, receiver, "successor").resolved()).isFalse();
+        }
+    }
+
+    /** Dead-letters a new message in a group that has no other dead letter. */
+    private static DeadLetter deadLetter(TernMQ mq, Receiver receiver, String text) {
+        send(mq, text);
+        receiver.receive(1, Duration.ofMinutes(10), Delivered.TIMEOUT).get(0).deadLetter();
+        try (Stream<DeadLetter> letters = mq.admin().deadLetters("billing").browse(MessageSelection.ALL)) {
+            return letters.findFirst().orElseThrow();
+        }
+    }
+
+    private static String[] lossOfDeadLetters(DatabaseKind kind, String prefix) {
+        String others = " NOT IN (SELECT part FROM " + prefix + "claim)";
+        List<String> loss = new ArrayList<>(List.of("BEGIN", "DELETE FROM " + prefix + "log_0 WHERE part" + others));
+        if (!kind.isPostgres()) {
+            loss.add("UPDATE " + prefix + "part SET `next` = 0 WHERE id" + others);
+        }
+        loss.add("COMMIT");
+        return loss.toArray(String[]::new);
     }
 
     private static JdbcEngine engine(DatabaseKind kind, String prefix) {

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -98,13 +100,16 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
      * of the given entries.
      */
     private Set<String> resolved(List<LogEntry> entries) {
-        Set<String> ids = new HashSet<>();
+        Set<LogRows.Location> marked = new HashSet<>();
         entries.stream()
                 .collect(Collectors.groupingBy(LogEntry::range, Collectors.summarizingLong(LogEntry::offset)))
                 .forEach((range, offsets) -> context.sql()
                         .numbers("SELECT pos" + MARKS + " AND pos <= ?", range.id(), offsets.getMin(), offsets.getMax())
-                        .forEach(offset -> ids.add(range.offsetId(offset))));
-        return ids;
+                        .forEach(offset -> marked.add(new LogRows.Location(range, offset))));
+        return entries.stream()
+                .filter(entry -> marked.contains(entry.location()))
+                .map(LogEntry::offsetId)
+                .collect(Collectors.toSet());
     }
 
     @Override
@@ -123,8 +128,18 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
 
     @Override
     protected ResendResult resend(Resend resend, long offset) {
+        return resend(resend, offset, entry -> true);
+    }
+
+    @Override
+    protected ResendResult resend(Resend resend, MessageView letter) {
+        return resend(resend, letter.offset(), entry -> entry.offsetId().equals(letter.offsetId()));
+    }
+
+    private ResendResult resend(Resend resend, long offset, Predicate<LogEntry> isExpected) {
         return context.rows()
                 .entry(range(topic(resend.group())), offset)
+                .filter(isExpected)
                 .map(entry -> resender.resolve(entry, resend) ? ResendResult.SENT : ResendResult.MARKED)
                 .orElse(ResendResult.MISSING);
     }

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.admin;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
@@ -39,8 +40,13 @@ record LogEntry(LogRange range, MessageRow row, int bodyBytes, boolean hasText) 
         return MessageKeys.split(property(PropertyNames.KEYS)).contains(key);
     }
 
+    /**
+     * Returns an id such as {@code orders/database/0/4}. A dead letter's id ends with its store time, because a failover
+     * can give its offset to another dead letter, which a retry would then edit and resolve.
+     */
     String offsetId() {
-        return range.offsetId(offset());
+        String id = range.part().partition() + "/" + offset();
+        return TopicState.purpose(range.topic()) == TopicAdmin.Purpose.DEAD_LETTERS ? id + "@" + row.storedMs() : id;
     }
 
     MessageView view(byte[] body) {

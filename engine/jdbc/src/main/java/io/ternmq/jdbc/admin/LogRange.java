@@ -28,11 +28,6 @@ record LogRange(JdbcPartition part, long end) {
         return Math.max(0, end - begin());
     }
 
-    /** Returns an id such as {@code orders/database/0/4}. */
-    String offsetId(long offset) {
-        return part.partition() + "/" + offset;
-    }
-
     String table(long offset) {
         return part.spanOf(offset).table();
     }

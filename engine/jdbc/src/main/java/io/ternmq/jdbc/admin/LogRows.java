@@ -76,16 +76,19 @@ record LogRows(AdminSql sql) {
                         .findFirst();
     }
 
-    /** Adds the bodies. Leaves out a message that retention has deleted since its entry was read. */
+    /** Adds the bodies. Leaves out a message that retention or a failover has removed since its entry was read. */
     List<MessageView> views(List<LogEntry> entries, int bodyBytesMax) {
         if (bodyBytesMax <= 0) {
             return entries.stream().map(entry -> entry.view(NO_BODY)).toList();
         }
-        Map<Location, byte[]> bodies = read(
-                entries.stream().map(LogEntry::location).toList(), truncatedBody(bodyBytesMax), row -> row.getBytes(3));
+        Map<Location, Map.Entry<Long, byte[]>> bodies = read(
+                entries.stream().map(LogEntry::location).toList(),
+                "stored_at, " + truncatedBody(bodyBytesMax),
+                row -> Map.entry(row.getLong(3), row.getBytes(4)));
         return entries.stream()
-                .flatMap(
-                        entry -> Stream.ofNullable(bodies.get(entry.location())).map(entry::view))
+                .flatMap(entry -> Stream.ofNullable(bodies.get(entry.location()))
+                        .filter(body -> body.getKey() == entry.row().storedMs())
+                        .map(body -> entry.view(body.getValue())))
                 .toList();
     }
 
@@ -158,7 +161,7 @@ record LogRows(AdminSql sql) {
         }
     }
 
-    /** Evaluates an SQL expression for each message. The row reader gets the value in the third column. */
+    /** Evaluates SQL expressions for each message. The row reader gets their values from the third column on. */
     private <T> Map<Location, T> read(Collection<Location> locations, String column, Statements.RowReader<T> reader) {
         Map<List<Long>, T> byKey = new HashMap<>();
         locations.stream()

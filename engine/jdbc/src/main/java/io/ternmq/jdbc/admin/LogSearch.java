@@ -33,7 +33,8 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
     /** The maximum number of rows that one search fetches. The exact comparison in Java may reject many of them. */
     private static final int CANDIDATES_MAX = 50_000;
 
-    private static final Pattern OFFSET_ID = Pattern.compile("(.+)/" + JdbcTopics.BROKER + "/(\\d{1,4})/(\\d{1,18})");
+    private static final Pattern OFFSET_ID =
+            Pattern.compile("(.+)/" + JdbcTopics.BROKER + "/(\\d{1,4})/(\\d{1,18})(@\\d{1,18})?");
 
     /** The characters that some JSON writers escape. */
     private static final Pattern ESCAPED = Pattern.compile("[^\\p{L}\\p{N}_.:@#=-]|[^\\x00-\\uFFFF]");
@@ -156,7 +157,9 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
                         .flatMap(topic -> topic.partitions().stream())
                         .filter(range -> range.number() == Integer.parseInt(parts.group(2)))
                         .findFirst()
-                        .flatMap(range -> rows.entry(range, Long.parseLong(parts.group(3))));
+                        .flatMap(range -> rows.entry(range, Long.parseLong(parts.group(3))))
+                        .filter(entry ->
+                                parts.group(4) == null || entry.offsetId().equals(id));
     }
 
     private AdminException notAmongNewest(String text) {

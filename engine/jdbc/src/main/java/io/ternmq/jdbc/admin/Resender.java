@@ -8,6 +8,7 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.DeadLetterRules;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -20,9 +21,12 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.MessageIds;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -86,6 +90,7 @@ final class Resender {
                 boolean sends = dialect.insertIfAbsent(
                                 open, mark, RESOLVED_GROUP, dead.range().id(), dead.offset())
                         || !resend.skipsMarked();
+                requireStored(open, dead);
                 if (sends) {
                     context.parts().waiting().join(open, part, copy, 0);
                 }
@@ -94,6 +99,16 @@ final class Resender {
         });
         context.parts().relay().expect();
         return isSent;
+    }
+
+    /** The mark of a dead letter that a failover has lost would resolve the next one at that offset. */
+    private void requireStored(Connection transaction, LogEntry dead) throws SQLException {
+        LogRange range = dead.range();
+        String select = "SELECT stored_at FROM " + range.table(dead.offset()) + " WHERE part = ? AND pos = ?";
+        Optional<Long> storedMs = context.parts().dialect().number(transaction, select, range.id(), dead.offset());
+        if (!storedMs.equals(Optional.of(dead.row().storedMs()))) {
+            throw SearchRules.unknownMessage(range.topic(), dead.offsetId());
+        }
     }
 
     private boolean isOriginDeleted(LogEntry dead) {
