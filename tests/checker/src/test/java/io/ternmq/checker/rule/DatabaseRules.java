@@ -38,14 +38,21 @@ final class DatabaseRules {
                     .map(copies -> copies.get(0))
                     .flatMap(stored -> {
                         int count = rows.getOrDefault(stored.id(), List.of()).size();
-                        return count == 1
+                        List<Operation> deliveries = history.deliveries(group.group(), stored.id());
+                        return count == 1 || (count == 0 && areCommitsLost(history, deliveries))
                                 ? Stream.empty()
-                                : Stream.of(Violation.of(
-                                        "a message was applied " + count + " times",
-                                        history.deliveries(group.group(), stored.id()),
-                                        stored));
+                                : Stream.of(
+                                        Violation.of("a message was applied " + count + " times", deliveries, stored));
                     });
         });
+    }
+
+    /** An acknowledgement can outlive its handler's commit in an asynchronous failover; see docs/databases.md. */
+    private static boolean areCommitsLost(History history, List<Operation> deliveries) {
+        return !deliveries.isEmpty()
+                && deliveries.stream()
+                        .allMatch(delivery -> history.stream(Type.LOST_COMMITS)
+                                .anyMatch(loss -> delivery.overlaps(loss.startMicros(), loss.endMicros())));
     }
 
     private static Map<String, List<Operation>> content(History history, String name) {

@@ -276,7 +276,21 @@ class RuleTest {
                         Rule.EXACTLY_ONCE,
                         "a message is applied twice",
                         s -> idempotent(s).readTable(Script.GROUP, "a"),
-                        s -> idempotent(s).readTable(Script.GROUP, "a", "a")));
+                        s -> idempotent(s).readTable(Script.GROUP, "a", "a")),
+                row(
+                        Rule.EXACTLY_ONCE,
+                        "a failover loses a handler's commit that was replicated",
+                        s -> s.subscribe(Trait.IDEMPOTENT)
+                                .send("a", OK)
+                                .during(Type.LOST_COMMITS, t -> t.deliver("a", OK))
+                                .read("a")
+                                .readTable(Script.GROUP),
+                        s -> idempotent(s).add(Type.LOST_COMMITS, OK).readTable(Script.GROUP)),
+                row(
+                        Rule.EXACTLY_ONCE,
+                        "a redelivery skips the work that a failover lost",
+                        s -> redeliveredAfterLoss(s).readTable(Script.GROUP, "a"),
+                        s -> redeliveredAfterLoss(s).readTable(Script.GROUP)));
     }
 
     private static Script ordered(Script script) {
@@ -293,6 +307,14 @@ class RuleTest {
 
     private static Script idempotent(Script script) {
         return script.subscribe(Trait.IDEMPOTENT).send("a", OK).deliver("a", OK).read("a");
+    }
+
+    private static Script redeliveredAfterLoss(Script script) {
+        return script.subscribe(Trait.IDEMPOTENT)
+                .send("a", OK)
+                .during(Type.LOST_COMMITS, t -> t.deliver("a", OK))
+                .deliver("a", OK)
+                .read("a");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
