@@ -106,6 +106,29 @@ class LostCommitsTest {
         }
     }
 
+    /** A prefetched message can be delivered after the failover, and after its offset was reused. */
+    @ParameterizedTest
+    @EnumSource
+    void aLateDeliveryOfALostMessageDoesNotAcknowledgeItsSuccessor(DatabaseKind kind) {
+        JdbcEngine engine = engine(kind, "lostp_");
+        try (TernMQ mq = EngineMQ.of(engine, OpenOptions.NONE)) {
+            mq.admin().putTopic("orders", 1);
+            GroupMember member = join(engine);
+            send(mq, "lost");
+            LeasedMessage prefetched = lease(member, Duration.ofMinutes(10));
+
+            loseFrom(0, kind, "lostp_");
+            send(mq, "successor");
+            DetachedLeases detached = engine.detachedLeases();
+
+            assertThatThrownBy(() -> detached.ack(detached.detach(prefetched)).join())
+                    .hasCauseInstanceOf(LeaseLostException.class);
+            assertThat(lease(member, Duration.ofMinutes(10)).message().body())
+                    .asString(UTF_8)
+                    .isEqualTo("successor");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, false", "POSTGRESQL, true", "MYSQL, false", "MARIADB, true"})
     void aMessageWhoseDeadLetterWasLostIsRedelivered(DatabaseKind kind, boolean isDetached) {

@@ -41,12 +41,29 @@ public final class DetachedLeases {
      * @param attempt the delivery count in the partition
      * @param takenMs when the message was delivered
      * @param dueMs when the lease expires
+     * @param storedMs the message's store time, or {@link #STORED_MS_UNKNOWN}
      */
     public record Id(
-            String group, String topic, int groupId, int part, long pos, int attempt, long takenMs, long dueMs) {
+            String group,
+            String topic,
+            int groupId,
+            int part,
+            long pos,
+            int attempt,
+            long takenMs,
+            long dueMs,
+            long storedMs) {
+
+        /** The store time in a lease that an earlier version has issued. */
+        public static final long STORED_MS_UNKNOWN = -1;
 
         Id until(long newDueMs) {
-            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs);
+            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs, storedMs);
+        }
+
+        /** After a failover, a prefetched message can be delivered later than the one that has taken its offset. */
+        boolean isOfMessageStoredAt(long foundMs) {
+            return storedMs == STORED_MS_UNKNOWN ? foundMs <= takenMs : foundMs == storedMs;
         }
     }
 
@@ -76,8 +93,9 @@ public final class DetachedLeases {
     public Id detach(LeasedMessage lease) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         GroupTopic from = handle.from();
-        // The estimated time can lag, and settle() takes a message stored after the delivery for another one.
-        long nowMs = Math.max(engine.clock().nowMs(), lease.message().storedAt().toEpochMilli());
+        long storedMs = lease.message().storedAt().toEpochMilli();
+        // The estimated time can lag, and an earlier version rejects a lease that is older than its message.
+        long nowMs = Math.max(engine.clock().nowMs(), storedMs);
         synchronized (from) {
             handle.cursor().detach(handle.pos(), handle.lease(), nowMs);
         }
@@ -89,7 +107,8 @@ public final class DetachedLeases {
                 handle.pos(),
                 handle.attempt(),
                 nowMs,
-                handle.dueMs());
+                handle.dueMs(),
+                storedMs);
     }
 
     public CompletableFuture<Id> ack(Id lease) {
@@ -140,7 +159,7 @@ public final class DetachedLeases {
             if (copy != null) {
                 copy.requireNotLost(connection, engine.log());
             }
-            engine.log().requireNotLost(connection, lease.part, lease.pos, storedMs -> storedMs <= lease.takenMs);
+            engine.log().requireNotLost(connection, lease.part, lease.pos, lease::isOfMessageStoredAt);
             if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, outcome)) {
                 throw lost();
             }

@@ -37,7 +37,8 @@ final class SignedLeases {
                         id.pos(),
                         id.attempt(),
                         id.takenMs(),
-                        id.dueMs())
+                        id.dueMs(),
+                        id.storedMs())
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "))
                 .getBytes(StandardCharsets.UTF_8));
@@ -60,7 +61,8 @@ final class SignedLeases {
                 Long.parseLong(fields[4]),
                 Integer.parseInt(fields[5]),
                 Long.parseLong(fields[6]),
-                Long.parseLong(fields[7]));
+                Long.parseLong(fields[7]),
+                fields.length > 8 ? Long.parseLong(fields[8]) : DetachedLeases.Id.STORED_MS_UNKNOWN);
     }
 
     private String sign(String encoded) {

@@ -12,6 +12,13 @@ import org.junit.jupiter.api.Test;
 class SignedLeasesTest {
 
     @Test
+    void aLeaseOfAnEarlierVersionHasNoStoreTime() {
+        assertThat(new SignedLeases("one").parse("YmlsbGluZyBvcmRlcnMgMSAyIDMgNCA1IDY.Q7kV_kLFxskavQYGIJ-FdQ"))
+                .isEqualTo(new DetachedLeases.Id(
+                        "billing", "orders", 1, 2, 3, 4, 5, 6, DetachedLeases.Id.STORED_MS_UNKNOWN));
+    }
+
+    @Test
     void aLeaseIsReadBackUnlessItWasChangedOrSignedElsewhere() {
         Random random = new Random(33);
         SignedLeases leases = new SignedLeases("one");
@@ -23,6 +30,7 @@ class SignedLeasesTest {
                     random.nextInt(),
                     random.nextLong(),
                     random.nextInt(),
+                    random.nextLong(),
                     random.nextLong(),
                     random.nextLong());
             String text = leases.format(id);
