@@ -20,8 +20,8 @@ public final class DatabaseClock {
 
     /**
      * Call before a query for the database's time, and pass its result to the consumer. The time may be as old as the
-     * whole round trip, so an estimate within that range is kept. Otherwise a late response would set this clock back,
-     * and delayed messages would become due early.
+     * whole round trip, so the estimate moves only as far as needed to lie within that range. Otherwise a late response
+     * would set this clock back, and delayed messages would become due early.
      */
     public LongConsumer sampler() {
         long beginNanos = nanoTime.getAsLong();
@@ -29,8 +29,7 @@ public final class DatabaseClock {
             long estimateMs = nowMs();
             long nanos = nanoTime.getAsLong();
             long latestMs = databaseMs + TimeUnit.NANOSECONDS.toMillis(nanos - beginNanos);
-            boolean isPlausible = estimateMs >= databaseMs && estimateMs <= latestMs;
-            sample = new Sample(isPlausible ? estimateMs : databaseMs, nanos);
+            sample = new Sample(Math.max(databaseMs, Math.min(estimateMs, latestMs)), nanos);
         };
     }
 

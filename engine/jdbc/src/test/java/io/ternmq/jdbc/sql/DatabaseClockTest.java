@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DatabaseClockTest {
     @ParameterizedTest
-    @CsvSource({"200, 10000, 10200", "1, 7000, 7000", "1, 13000, 13000"})
+    @CsvSource({"200, 10000, 10200", "400, 9999, 10399", "1, 7000, 7001", "1, 13000, 13000"})
     void followsAJumpOfTheDatabaseButNotALateResponse(long roundTripMs, long sampledMs, long expectedMs) {
         var nanos = new AtomicLong();
         var clock = new DatabaseClock(nanos::get, 10_000);
