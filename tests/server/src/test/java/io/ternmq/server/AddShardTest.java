@@ -290,19 +290,20 @@ class AddShardTest {
             patiently().untilAsserted(() -> assertThat(readOrders(mq, KEYS)).hasSize(KEYS));
             if (isCluster) {
                 // The node behind the external address serves reads only from its own replica.
-                patiently().until(() -> !transferSecondShardIfLed());
+                transferSecondShardTo(1);
                 patiently().until(() -> readOrders(mq, KEYS).size() == KEYS && hasFollowerOfSecondShardServed());
             }
         }
     }
 
-    /** Returns whether the first node leads the second shard, and if so starts a transfer to the next node. */
-    private boolean transferSecondShardIfLed() throws Exception {
-        boolean leads = cluster(0).ledShards().contains(1);
-        if (leads) {
-            api(0).send("POST", "cluster/nodes/127.0.0.1:" + (ports.get(1) + 10) + "/lead?broker=" + SECOND, "");
-        }
-        return leads;
+    private void transferSecondShardTo(int node) {
+        var tern = new CommandRun();
+        String target = "127.0.0.1:" + (ports.get(node) + 10);
+        patiently()
+                .untilAsserted(
+                        () -> assertThat(tern.run("cluster", "transfer", target, "--node", "127.0.0.1:" + ports.get(0)))
+                                .as(tern::err)
+                                .isZero());
     }
 
     private static Set<String> readOrders(TernMQ mq, int count) {
