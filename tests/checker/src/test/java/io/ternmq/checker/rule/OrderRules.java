@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
 import java.util.List;
@@ -37,10 +38,11 @@ final class OrderRules {
         });
     }
 
-    /** A key changes its partition only at the moment when the partition count changes. */
+    /** A key moves only when the partition count changes. A change with an unknown outcome may take effect late. */
     private static boolean mayHaveMoved(History history, Operation earlier, Operation later) {
         return history.ofTopic(Type.SET_PARTITIONS, later.topic()).stream()
-                .anyMatch(change -> change.overlaps(earlier.startMicros(), later.endMicros()));
+                .anyMatch(change -> change.overlaps(earlier.startMicros(), later.endMicros())
+                        || (change.outcome() == Outcome.UNKNOWN && change.startMicros() <= later.endMicros()));
     }
 
     static Stream<Violation> deliveryOrder(History history) {

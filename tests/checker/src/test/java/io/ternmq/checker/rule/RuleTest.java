@@ -156,6 +156,17 @@ class RuleTest {
                                 .sendKeyed("b", OK)
                                 .readEachInOwnPartition("a", "b")),
                 row(
+                        Rule.STORED_ORDER,
+                        "a key moves after a failed change of the partition count",
+                        s -> s.add(Type.SET_PARTITIONS, UNKNOWN)
+                                .sendKeyed("a", OK)
+                                .sendKeyed("b", OK)
+                                .readEachInOwnPartition("a", "b"),
+                        s -> s.add(Type.SET_PARTITIONS, FAILED)
+                                .sendKeyed("a", OK)
+                                .sendKeyed("b", OK)
+                                .readEachInOwnPartition("a", "b")),
+                row(
                         Rule.DELIVERY_ORDER,
                         "a message overtakes a retry",
                         s -> ordered(s)
