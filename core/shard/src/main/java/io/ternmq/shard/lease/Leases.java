@@ -284,13 +284,16 @@ public final class Leases {
     public record MessageProgress(
             boolean isDelivered, @Nullable LeaseSnapshot lease) {}
 
-    /** Reads the leases and the committed offset together, because a commit drops the leases of an idle queue. */
+    /**
+     * Looks up a group's progress at a message. Reads the leases and the committed offset in one step, because a commit
+     * drops the leases of an idle queue.
+     */
     public Command find(QueueRef queue, long offset, Outcome<MessageProgress> outcome) {
         return StateCommand.read(outcome, d -> find(queue, offset));
     }
 
     /**
-     * Acknowledges a message if it is in flight, whoever holds it.
+     * Acknowledges an in-flight message without its receipt handle. Changes nothing if the message is not in flight.
      *
      * @param outcome receives the progress before the change
      */
