@@ -5,6 +5,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +71,7 @@ final class LeaseProcessor {
         try {
             handlerInvoker.handle(topic.handler(), stored);
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
-            messages.forEach(message -> Failures.of(message.message(), failure)
-                    .ifPresentOrElse(cause -> failed(message, cause), message::ack));
+            settleAfter(failure, messages);
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
@@ -81,6 +81,22 @@ final class LeaseProcessor {
             messages.get(i).ack();
         }
         return true;
+    }
+
+    /** An ordered handler stops at its first failure, so the messages behind that one are not handled. */
+    private void settleAfter(Throwable failure, List<HeldMessage> messages) {
+        boolean isStopped = false;
+        for (HeldMessage message : messages) {
+            Optional<Throwable> cause = Failures.of(message.message(), failure);
+            if (cause.isPresent()) {
+                failed(message, cause.get());
+                isStopped = plan.ordered();
+            } else if (isStopped) {
+                message.release();
+            } else {
+                message.ack();
+            }
+        }
     }
 
     private void failed(HeldMessage message, Throwable failure) {
