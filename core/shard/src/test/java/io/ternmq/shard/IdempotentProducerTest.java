@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +41,14 @@ class IdempotentProducerTest {
 
     /** Returns the base offset or the error code. */
     private Object send(long producer, int epoch, int first, String... bodies) {
+        return send(null, new ProducerSequence(producer, epoch, first), bodies);
+    }
+
+    private Object send(@Nullable BatchLink link, @Nullable ProducerSequence sequence, String... bodies) {
         Topic topic = Objects.requireNonNull(shard.shard().catalog().topic(TOPIC));
         var rule = new ProducerBatchRule(
-                shard.shard().producerSequences(),
-                AppendRule.NONE,
-                topic,
-                0,
-                new ProducerSequence(producer, epoch, first),
-                bodies.length);
+                shard.shard().producerSequences(), AppendRule.NONE, topic, 0, sequence, bodies.length);
+        rule.setLink(link);
         var sent = new ShardFixture.Sent(
                 rule,
                 topic.queueNo(0),
@@ -90,6 +92,16 @@ class IdempotentProducerTest {
 
         assertThat(List.of(send(1, 0, 0, "a"), send(1, 0, 1, "b"), send(1, 0, 2, "c")))
                 .containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void linkedBatchIsRejectedUnlessThePreviousOneWasAccepted() {
+        assertThat(send(new BatchLink(1, BatchLink.NONE), null, "a")).isEqualTo(0L);
+        assertThat(send(new BatchLink(2, 1), null, "b")).isEqualTo(1L);
+        assertThat(send(new BatchLink(4, 3), null, "d")).isEqualTo(ErrorCode.BUSY);
+        assertThat(send(new BatchLink(5, 4), null, "e")).isEqualTo(ErrorCode.BUSY);
+
+        assertThat(shard.read(TOPIC)).containsExactly("a", "b");
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.send.ProducerSequence;
+import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -141,14 +141,20 @@ final class Placement {
             EncodedMessage[] messages,
             @Nullable MessageId[] ids,
             @Nullable PlaceTimers timers,
-            @Nullable ProducerSequence sequence) {
+            ProduceRequest produced) {
         findKeys(request, messages);
         AppendRule rule = timers == null ? AppendRule.NONE : timers;
         if (ids.length > 0) {
             rule = new DeduplicationRule(rule, request.topic(), request.queueId(), ids);
         }
         var batch = new ProducerBatchRule(
-                shard.producerSequences(), rule, request.topic(), request.queueId(), sequence, messages.length);
+                shard.producerSequences(),
+                rule,
+                request.topic(),
+                request.queueId(),
+                produced.sequence(),
+                messages.length);
+        batch.setLink(produced.link());
         return new SendCommand(request, listener, batch, request.queueNo(), null, messages);
     }
 

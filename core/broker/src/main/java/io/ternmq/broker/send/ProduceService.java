@@ -326,7 +326,7 @@ public final class ProduceService {
         submit(
                 produceRequest,
                 produceRequest.isAppend()
-                        ? placement.producerBatch(first, messages, ids, timers, produceRequest.sequence())
+                        ? placement.producerBatch(first, messages, ids, timers, produceRequest)
                         : placement.batch(first, messages, ids, sendHashes),
                 nowMs);
     }

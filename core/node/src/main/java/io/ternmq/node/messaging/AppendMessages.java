@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
@@ -51,11 +52,14 @@ record AppendMessages(
             byte[] messages = encode(request);
             // count the send here, because the node that stores it cannot apply this connection's rate limit
             caller.onSent(request.count(), request.contentBytes(), nowMs);
-            var unused = shard.call(
-                    caller,
-                    new AppendMessages(
-                            request.topic(), request.queueId(), request.count(), messages, request.sequence()),
-                    callback);
+            var append = new AppendMessages(
+                    request.topic(), request.queueId(), request.count(), messages, request.sequence());
+            BatchLink link = request.link();
+            if (link == null) {
+                var unused = shard.call(caller, append, callback);
+            } else {
+                new AppendLinkedMessages(append, link).call(shard, caller, callback);
+            }
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
         } catch (MalformedMessageException e) {
@@ -90,7 +94,11 @@ record AppendMessages(
 
     @Override
     public void execute(LocalShard shard, Client client, Callback<Long> callback) {
-        store(shard, client, new Cursor(), callback);
+        execute(shard, client, null, callback);
+    }
+
+    void execute(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Long> callback) {
+        store(shard, client, new Cursor(link), callback);
     }
 
     private static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Long> callback) {
@@ -103,6 +111,16 @@ record AppendMessages(
 
         private final ByteBuffer in = ByteBuffer.wrap(messages);
         private final UnsafeBuffer view = new UnsafeBuffer(messages);
+        private final @Nullable BatchLink link;
+
+        Cursor(@Nullable BatchLink link) {
+            this.link = link;
+        }
+
+        @Override
+        public @Nullable BatchLink link() {
+            return link;
+        }
 
         @Override
         public String topic() {

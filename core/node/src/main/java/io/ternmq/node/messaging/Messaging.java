@@ -94,6 +94,7 @@ public final class Messaging {
                 ReadPartitions.class,
                 AwaitPartitions.class,
                 AppendMessages.class,
+                AppendLinkedMessages.class,
                 FindOffset.class,
                 FindUnfinished.class);
     }

@@ -63,6 +63,11 @@ public interface ProduceRequest {
         return null;
     }
 
+    /** Returns what keeps this batch from overtaking the sender's previous one; null if nothing does. */
+    default @Nullable BatchLink link() {
+        return null;
+    }
+
     /** Returns the producer group that receives transaction checks. */
     default String producerGroup() {
         return "";

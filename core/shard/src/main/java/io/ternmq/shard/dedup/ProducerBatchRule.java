@@ -1,5 +1,6 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -25,6 +26,7 @@ public final class ProducerBatchRule implements AppendRule {
     private final int queueId;
     private final @Nullable ProducerSequence sequence;
     private final int count;
+    private @Nullable BatchLink link;
     private boolean isRepeated;
     private int next;
     private long baseOffset = NO_OFFSET;
@@ -45,6 +47,11 @@ public final class ProducerBatchRule implements AppendRule {
         this.count = count;
     }
 
+    /** Makes the batch depend on its sender's previous one. Call before the command is submitted. */
+    public void setLink(@Nullable BatchLink link) {
+        this.link = link;
+    }
+
     /** Returns the rule that is applied unless the batch is repeated. */
     public AppendRule inner() {
         return rule;
@@ -57,6 +64,9 @@ public final class ProducerBatchRule implements AppendRule {
 
     @Override
     public boolean admits(Command command, Decision decision) {
+        if (link != null) {
+            producers.order.requirePrevious(link);
+        }
         if (sequence == null) {
             return rule.admits(command, decision);
         }
@@ -65,6 +75,7 @@ public final class ProducerBatchRule implements AppendRule {
         if (original != null) {
             isRepeated = true;
             baseOffset = original.baseOffset();
+            acceptLink();
             return true;
         }
         return rule.admits(command, decision) && producers.admits(command, decision, topic.name(), queueNo, sequence);
@@ -86,6 +97,15 @@ public final class ProducerBatchRule implements AppendRule {
         if (next == count && sequence != null) {
             decision.append(
                     new ProducerBatchStored(topic.name(), queueNo, sequence, count, baseOffset, decision.nowMs()));
+        }
+        if (next == count) {
+            acceptLink();
+        }
+    }
+
+    private void acceptLink() {
+        if (link != null) {
+            producers.order.accept(link);
         }
     }
 

@@ -23,6 +23,8 @@ public final class ProducerSequences {
     /** The same, if memory is short. It is longer than clients retry a batch by default. */
     public static final long IDLE_MS_MIN = TimeUnit.MINUTES.toMillis(15);
 
+    final BatchOrder order = new BatchOrder();
+
     private final BooleanSupplier areReplicasUpgraded;
 
     public ProducerSequences(BooleanSupplier areReplicasUpgraded) {

@@ -55,6 +55,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private Principal principal = Principal.UNAUTHENTICATED;
     private @Nullable Future<?> sweeps;
     private volatile boolean isClosed;
+    private boolean isDisconnected;
+    private boolean isReleased;
     private long idleMs;
     private long incompleteMs;
     private long unreadMs;
@@ -128,6 +130,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return !isClosed;
     }
 
+    /** Returns whether the socket is closed. The connection stays open until the records that have arrived are stored. */
+    public boolean isDisconnected() {
+        return isDisconnected;
+    }
+
     @Override
     public MemoryLimit.Share memory() {
         return outbound;
@@ -179,9 +186,18 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    private void close() {
+    /** Like {@link #close(String)}, once the requests that have started are answered. No other request starts. */
+    public void closeAfterResponses(String reason) {
+        pipeline.closeAfterResponses(reason);
+    }
+
+    void close() {
         isClosed = true;
-        channel.flush().close();
+        if (isDisconnected) {
+            release();
+        } else {
+            channel.flush().close();
+        }
     }
 
     void onCompleted() {
@@ -205,6 +221,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             close(String.valueOf(cause.getMessage()));
         } else if (cause instanceof IOException) {
             LOG.debug("{} disconnected: {}", address, cause.getMessage());
+            channel.close();
+            return;
         } else {
             LOG.warn("Closed the Kafka connection from {} after an unexpected error", address, cause);
         }
@@ -253,7 +271,19 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        isClosed = true;
+        isDisconnected = true;
+        if (!isClosed && pipeline.mayHaveRecords()) {
+            guard(pipeline::drain);
+        } else {
+            close();
+        }
+    }
+
+    private void release() {
+        if (isReleased) {
+            return;
+        }
+        isReleased = true;
         if (sweeps != null) {
             sweeps.cancel(false);
         }
@@ -263,7 +293,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void sweep() {
-        boolean isBlocked = !channel.isWritable();
+        boolean isBlocked = !isDisconnected && !channel.isWritable();
         idleMs = pipeline.isBusy() ? 0 : idleMs + SWEEP_MS;
         incompleteMs = pipeline.hasIncompleteRequest() ? incompleteMs + SWEEP_MS : 0;
         unreadMs = isBlocked ? unreadMs + SWEEP_MS : 0;

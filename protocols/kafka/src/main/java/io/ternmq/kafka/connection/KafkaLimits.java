@@ -19,6 +19,9 @@ public record KafkaLimits(int connectionsMax, long stallMs, Rate sends) {
     /** The Produce requests that one connection may have in progress. */
     static final int PIPELINED_MAX = 16;
 
+    /** A connection reads no further request while those in progress have this size. */
+    static final int PIPELINED_BYTES_MAX = 8 << 20;
+
     /** Longer than the nine minutes after which Kafka's clients close an idle connection themselves. */
     static final long IDLE_MS = 600_000;
 

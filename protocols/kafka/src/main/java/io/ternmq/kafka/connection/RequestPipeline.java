@@ -21,12 +21,18 @@ import org.jspecify.annotations.Nullable;
  * Starts a connection's requests, and writes their responses in the same order. As in Kafka, a request starts when the
  * one before it has completed. Only Produce requests overlap, so that they share an fsync. Reading pauses while no
  * request can start. Confined to the connection's event loop.
+ *
+ * <p>A producer with {@code acks=0} may disconnect as soon as it has written its requests, so the Produce requests that
+ * have arrived still run after that.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write surfaces as a closed connection.
 final class RequestPipeline {
 
     /** The heap estimate of a decoded array element, together with its part of the response. */
     private static final int ELEMENT_BYTES = 128;
+
+    /** A request that was admitted by its size is not dropped for this few elements, or for few in relation to that size. */
+    private static final int UNCHECKED_ELEMENTS_MAX = 16;
 
     private static final long MEMORY_RETRY_MS = 20;
 
@@ -40,6 +46,8 @@ final class RequestPipeline {
     private byte @Nullable [] next;
 
     private @Nullable ApiHandler<byte[], byte[]> tokenHandler;
+    private @Nullable String closeReason;
+    private long startedBytes;
     private int pauses;
     private boolean isAdvancing;
     private boolean isFlushScheduled;
@@ -72,6 +80,24 @@ final class RequestPipeline {
         });
     }
 
+    void closeAfterResponses(String reason) {
+        closeReason = Objects.requireNonNullElse(closeReason, reason);
+    }
+
+    boolean mayHaveRecords() {
+        return next != null
+                || reader.hasUnreadBytes()
+                || (isBusy() && started.element().mode == ApiTable.Mode.PIPELINED);
+    }
+
+    /** Runs the remaining Produce requests of a client that has disconnected, and then closes the connection. */
+    void drain() {
+        if (isBusy() && started.element().mode != ApiTable.Mode.PIPELINED) {
+            started.element().cancel();
+        }
+        advance();
+    }
+
     boolean isBusy() {
         return !started.isEmpty();
     }
@@ -90,24 +116,37 @@ final class RequestPipeline {
             do {
                 writeResponses();
             } while (connection.isOpen() && startNext());
-            channel.config().setAutoRead(!reader.hasUnreadBytes());
+            if (closeReason != null && !isBusy()) {
+                connection.close(closeReason);
+            } else if (!connection.isDisconnected()) {
+                channel.config().setAutoRead(!reader.hasUnreadBytes());
+            } else if (!mayHaveRecords()) {
+                connection.close();
+            }
         } finally {
             isAdvancing = false;
         }
     }
 
     private boolean startNext() {
+        if (closeReason != null || (next == null && !mayRead())) {
+            return false;
+        }
         if (next == null) {
             next = reader.poll(
                     connection.refreshLogin() ? KafkaLimits.REQUEST_BYTES_MAX : KafkaLimits.UNAUTHENTICATED_BYTES_MAX);
         }
         byte[] request = next;
-        if (pauses > 0 || !channel.isWritable()) {
+        if (pauses > 0 || !(channel.isWritable() || connection.isDisconnected())) {
             return false;
         }
         if (request == null ? reader.hasUnreadBytes() : !connection.memory().hasCapacity()) {
             pause(MEMORY_RETRY_MS);
             return false;
+        }
+        if (request != null && connection.isDisconnected() && !isPipelined(request)) {
+            dropNext();
+            return true;
         }
         if (request == null || !mayStart(request)) {
             return false;
@@ -124,15 +163,25 @@ final class RequestPipeline {
         return true;
     }
 
+    /** Reading ahead must leave memory for executing the requests, and for other clients. */
+    private boolean mayRead() {
+        return !isBusy()
+                || reader.isIncomplete()
+                || (startedBytes < KafkaLimits.PIPELINED_BYTES_MAX
+                        && context.memory.hasCapacity(
+                                MemoryUse.REQUESTS, context.memory.budget().reservedBytes(MemoryUse.REQUESTS) / 2));
+    }
+
     private boolean mayStart(byte[] request) {
-        if (started.isEmpty()) {
-            return true;
-        }
+        return started.isEmpty()
+                || (isPipelined(request)
+                        && started.element().mode == ApiTable.Mode.PIPELINED
+                        && started.size() < KafkaLimits.PIPELINED_MAX);
+    }
+
+    private boolean isPipelined(byte[] request) {
         ApiTable.Entry<?, ?> entry = context.apis.find(new WireInput(ByteBuffer.wrap(request)).int16());
-        return entry != null
-                && entry.mode() == ApiTable.Mode.PIPELINED
-                && started.element().mode == ApiTable.Mode.PIPELINED
-                && started.size() < KafkaLimits.PIPELINED_MAX;
+        return entry != null && entry.mode() == ApiTable.Mode.PIPELINED;
     }
 
     private void dispatch(byte[] request) {
@@ -169,7 +218,10 @@ final class RequestPipeline {
         }
         Q request = Struct.decode(api.request(), in, version, api.isFlexible(version));
         long decodedBytes = (long) in.elements() * ELEMENT_BYTES;
-        if (context.memory.tryCharge(MemoryUse.REQUESTS, decodedBytes)) {
+        if (in.elements() <= UNCHECKED_ELEMENTS_MAX
+                || decodedBytes <= bytes / 2
+                || context.memory.hasHeadroom(MemoryUse.REQUESTS, decodedBytes)) {
+            context.memory.charge(MemoryUse.REQUESTS, decodedBytes);
             KafkaExchange<R> exchange =
                     start(version, entry.mode(), bytes + decodedBytes, encoder(api, version, correlationId));
             entry.handler().handle(request, exchange);
@@ -193,15 +245,19 @@ final class RequestPipeline {
         var exchange = new KafkaExchange<>(connection, version, mode, heldBytes, encoder);
         next = null;
         started.add(exchange);
+        startedBytes += heldBytes;
         return exchange;
     }
 
     private void writeResponses() {
         while (!started.isEmpty() && started.element().isComplete()) {
             KafkaExchange<?> exchange = started.remove();
+            startedBytes -= exchange.heldBytes;
             context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
             ByteBuf response = exchange.response();
-            if (response != null) {
+            if (response != null && connection.isDisconnected()) {
+                response.release();
+            } else if (response != null) {
                 write(response);
             }
         }
@@ -223,12 +279,16 @@ final class RequestPipeline {
         }
     }
 
-    void close() {
-        reader.close();
+    private void dropNext() {
         if (next != null) {
             context.memory.release(MemoryUse.REQUESTS, next.length);
             next = null;
         }
+    }
+
+    void close() {
+        reader.close();
+        dropNext();
         for (KafkaExchange<?> exchange = started.poll(); exchange != null; exchange = started.poll()) {
             context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
             exchange.cancel();

@@ -18,13 +18,15 @@ final class RequestReader {
     private final MemoryAccount memory;
 
     /** The bytes that arrived while no request could be started. They are on the heap, and charged. */
-    private final Queue<ByteBuf> backlog = new ArrayDeque<>();
+    private final Queue<Chunk> backlog = new ArrayDeque<>();
 
     private @Nullable ByteBuf arrived;
     private int size;
     private int sizeBytes;
     private byte @Nullable [] request;
     private int filled;
+
+    private record Chunk(ByteBuf bytes, MemoryUse use) {}
 
     RequestReader(MemoryAccount memory) {
         this.memory = memory;
@@ -42,12 +44,16 @@ final class RequestReader {
         if (rest == null || !rest.isReadable()) {
             return true;
         }
-        if (!memory.tryCharge(MemoryUse.REQUESTS, rest.readableBytes())) {
-            return false;
+        MemoryUse use = MemoryUse.REQUESTS;
+        if (!memory.tryCharge(use, rest.readableBytes())) {
+            use = MemoryUse.CONNECTIONS; // so that a connection can wait while other requests fill their budget
+            if (!memory.tryCharge(use, rest.readableBytes())) {
+                return false;
+            }
         }
         byte[] copy = new byte[rest.readableBytes()];
         rest.readBytes(copy);
-        return backlog.add(Unpooled.wrappedBuffer(copy));
+        return backlog.add(new Chunk(Unpooled.wrappedBuffer(copy), use));
     }
 
     /**
@@ -88,11 +94,15 @@ final class RequestReader {
     }
 
     private @Nullable ByteBuf input() {
-        while (!backlog.isEmpty() && !backlog.element().isReadable()) {
-            memory.release(MemoryUse.REQUESTS, backlog.remove().capacity());
+        while (!backlog.isEmpty() && !backlog.element().bytes.isReadable()) {
+            release(backlog.remove());
         }
-        ByteBuf next = backlog.isEmpty() ? arrived : backlog.element();
+        ByteBuf next = backlog.isEmpty() ? arrived : backlog.element().bytes;
         return next != null && next.isReadable() ? next : null;
+    }
+
+    private void release(Chunk chunk) {
+        memory.release(chunk.use, chunk.bytes.capacity());
     }
 
     boolean hasUnreadBytes() {
@@ -105,7 +115,7 @@ final class RequestReader {
     }
 
     void close() {
-        backlog.forEach(bytes -> memory.release(MemoryUse.REQUESTS, bytes.capacity()));
+        backlog.forEach(this::release);
         backlog.clear();
         arrived = null;
         if (request != null) {

@@ -12,15 +12,9 @@ import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.connection.PartialResults;
 import io.ternmq.kafka.metadata.KafkaTopics;
-import io.ternmq.kafka.record.InvalidBatchException;
 import io.ternmq.kafka.record.ProducedBatch;
-import io.ternmq.kafka.record.PropertiesEncoder;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
-import io.ternmq.protocol.limit.MemoryAccount;
-import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,44 +26,53 @@ import org.jspecify.annotations.Nullable;
 /** Stores each partition's batch atomically. Whatever {@code acks} says, a response means that the batch is durable. */
 public final class ProduceHandler implements ApiHandler<Request, Response> {
 
-    /** The most bytes that all batches of one request may have after decompression. It bounds the CPU time. */
-    private static final int REQUEST_RECORDS_BYTES_MAX = 64 << 20;
-
-    /** The heap estimate of a message until it is stored, without its content. */
-    private static final int MESSAGE_BYTES = 256;
-
-    private static final int MESSAGE_CHARS_MAX = 1_000;
-    private static final long NONE = -1;
-
     private final Messaging messaging;
     private final KafkaTopics topics;
 
-    @SuppressWarnings("ThreadLocalUsage") // one for each event loop
-    private final ThreadLocal<PropertiesEncoder> encoders = ThreadLocal.withInitial(PropertiesEncoder::new);
+    private final BatchAppender appender;
 
     public ProduceHandler(Messaging messaging, KafkaTopics topics) {
         this.messaging = messaging;
         this.topics = topics;
+        this.appender = new BatchAppender(messaging);
     }
 
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         var results = new PartialResults();
-        var appender = new Appender(exchange.connection(), request.acks());
+        KafkaConnection client = exchange.connection();
+        AppendQueue queue =
+                client.attachment(AppendQueue.class, () -> new AppendQueue(client, appender, messaging.node()::timeMs));
         List<TopicResponse> responses = new ArrayList<>();
         for (TopicData data : request.topicData()) {
             TopicPartitions topic = topics.find(data.name());
             List<PartitionResponse> partitions = new ArrayList<>();
             responses.add(new TopicResponse(data.name(), partitions));
             for (PartitionData partition : data.partitionData()) {
-                appender.append(
-                        data.name(),
-                        topic,
-                        partition,
-                        tracked(exchange.connection(), data.name(), partition, results.reserve(partitions)));
+                int index = partition.index();
+                Consumer<PartitionResponse> result =
+                        tracked(client, data.name(), partition, results.reserve(partitions));
+                KafkaError error = check(client, request.acks(), data.name(), topic, index);
+                if (topic == null || error != KafkaError.NONE) {
+                    result.accept(PendingBatch.failed(index, error, null));
+                } else {
+                    ByteBuffer records =
+                            Objects.requireNonNullElseGet(partition.records(), () -> ByteBuffer.allocate(0));
+                    queue.add(new PendingBatch(topic, index, records, request.acks() != 0, result));
+                }
             }
         }
         results.whenComplete(() -> respond(exchange, request.acks(), responses));
+        queue.advance();
+    }
+
+    private KafkaError check(
+            KafkaConnection client, short acks, String name, @Nullable TopicPartitions topic, int partition) {
+        KafkaError error =
+                Math.abs(acks) > 1 ? KafkaError.INVALID_REQUIRED_ACKS : topics.check(client, name, topic, partition);
+        return topic != null && error == KafkaError.NONE && !client.principal().maySend(topic.name())
+                ? KafkaError.TOPIC_AUTHORIZATION_FAILED
+                : error;
     }
 
     private static Consumer<PartitionResponse> tracked(
@@ -83,7 +86,9 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
             KafkaError error = client.attachment(RejectedBatches.class, RejectedBatches::new)
                     .report(topic, data.index(), sequence, response.errorCode());
             result.accept(
-                    error == response.errorCode() ? response : failed(data.index(), error, response.errorMessage()));
+                    error == response.errorCode()
+                            ? response
+                            : PendingBatch.failed(data.index(), error, response.errorMessage()));
         };
     }
 
@@ -101,93 +106,5 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                         failed ->
                                 exchange.connection().close("records with acks=0 were rejected: " + failed.errorCode()),
                         exchange::complete);
-    }
-
-    private static PartitionResponse failed(int partition, KafkaError error, @Nullable String detail) {
-        String message = detail == null ? null : detail.substring(0, Math.min(detail.length(), MESSAGE_CHARS_MAX));
-        // Without a start offset, Java's producer would repeat the batch instead of beginning a new epoch.
-        long startOffset = error == KafkaError.UNKNOWN_PRODUCER_ID ? 0 : NONE;
-        return new PartitionResponse(partition, error, NONE, NONE, startOffset, List.of(), message);
-    }
-
-    /** Appends the batches of one request. */
-    private final class Appender {
-
-        private final KafkaConnection client;
-        private final short acks;
-        private long recordsBytes;
-
-        Appender(KafkaConnection client, short acks) {
-            this.client = client;
-            this.acks = acks;
-        }
-
-        void append(
-                String name, @Nullable TopicPartitions topic, PartitionData data, Consumer<PartitionResponse> result) {
-            int partition = data.index();
-            KafkaError error = Math.abs(acks) > 1
-                    ? KafkaError.INVALID_REQUIRED_ACKS
-                    : topics.check(client, name, topic, partition);
-            if (topic == null || error != KafkaError.NONE) {
-                result.accept(failed(partition, error, null));
-            } else if (!client.principal().maySend(topic.name())) {
-                result.accept(failed(partition, KafkaError.TOPIC_AUTHORIZATION_FAILED, null));
-            } else if (!topics.directory().isStored(topic, partition)) {
-                result.accept(failed(partition, KafkaError.NOT_LEADER_OR_FOLLOWER, null));
-            } else if (recordsBytes >= REQUEST_RECORDS_BYTES_MAX) {
-                result.accept(failed(
-                        partition,
-                        KafkaError.MESSAGE_TOO_LARGE,
-                        "decompressed request: " + recordsBytes + " bytes (expected: less than "
-                                + REQUEST_RECORDS_BYTES_MAX + ")"));
-            } else {
-                ProducedBatch batch;
-                try {
-                    batch = new ProducedBatch(
-                            topic.name(),
-                            topic.queue(partition),
-                            Objects.requireNonNullElseGet(data.records(), () -> ByteBuffer.allocate(0)),
-                            encoders.get(),
-                            messaging.node().timeMs());
-                } catch (InvalidBatchException invalid) {
-                    recordsBytes += ProducedBatch.RECORDS_BYTES_MAX; // what decompressing it may have cost
-                    client.warn("invalid batch", "rejected records for '" + name + "': " + invalid.getMessage());
-                    result.accept(failed(partition, invalid.error(), invalid.getMessage()));
-                    return;
-                }
-                recordsBytes += batch.contentBytes();
-                store(topic.shard(partition), partition, batch, result);
-            }
-        }
-
-        private void store(int shard, int partition, ProducedBatch batch, Consumer<PartitionResponse> result) {
-            MemoryAccount memory = messaging.node().memory();
-            long bytes = batch.contentBytes() + (long) batch.count() * MESSAGE_BYTES;
-            if (bytes > 2L * ProducedBatch.RECORDS_BYTES_MAX) {
-                result.accept(failed(
-                        partition,
-                        KafkaError.MESSAGE_TOO_LARGE,
-                        "records: " + batch.count() + " (expected: a smaller batch)"));
-                return;
-            }
-            if (!memory.tryCharge(MemoryUse.REQUESTS, bytes)) {
-                result.accept(failed(
-                        partition, KafkaError.ofPartition(ErrorCode.BUSY), memory.reportRejection(MemoryUse.REQUESTS)));
-                return;
-            }
-            Consumer<PartitionResponse> releasing = response -> {
-                memory.release(MemoryUse.REQUESTS, bytes);
-                result.accept(response);
-            };
-            messaging.append(
-                    client,
-                    shard,
-                    batch,
-                    Callback.of(
-                            offset -> releasing.accept(new PartitionResponse(
-                                    partition, KafkaError.NONE, offset, NONE, NONE, List.of(), null)),
-                            failure -> releasing.accept(
-                                    failed(partition, KafkaError.ofPartition(failure.errorCode()), failure.detail()))));
-        }
     }
 }

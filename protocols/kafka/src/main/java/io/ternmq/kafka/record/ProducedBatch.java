@@ -4,6 +4,7 @@ import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ public final class ProducedBatch implements ProduceRequest {
     private final UnsafeBuffer view;
     private final PropertiesEncoder properties;
     private final long nowMs;
+    private @Nullable BatchLink link;
     private int decoded;
 
     /**
@@ -133,6 +135,15 @@ public final class ProducedBatch implements ProduceRequest {
     @Override
     public @Nullable ProducerSequence sequence() {
         return sequence;
+    }
+
+    public void setLink(BatchLink link) {
+        this.link = link;
+    }
+
+    @Override
+    public @Nullable BatchLink link() {
+        return link;
     }
 
     @Override

@@ -1,0 +1,12 @@
+package io.ternmq.protocol.send;
+
+/**
+ * Ties a batch to the one before it, so that a sender can have several batches in flight for a partition. The shard
+ * rejects a batch as busy unless it has accepted the previous one. Links are not stored.
+ *
+ * @param id unique for each attempt to append a batch
+ * @param previousId {@link #NONE} if the sender has no earlier batch in flight
+ */
+public record BatchLink(long id, long previousId) {
+    public static final long NONE = 0;
+}

@@ -1,0 +1,190 @@
+package io.ternmq.kafka.produce;
+
+import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.connection.KafkaConnection;
+import io.ternmq.kafka.metadata.KafkaTopics;
+import io.ternmq.kafka.record.InvalidBatchException;
+import io.ternmq.kafka.record.ProducedBatch;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.BatchLink;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Stores one connection's batches, those of each partition in their order of arrival. Confined to its event loop.
+ *
+ * <p>Many batches are in flight, so that they share an fsync. Each is {@linkplain BatchLink linked} to its predecessor,
+ * so a busy shard that rejects one also rejects those behind it. The queue then sends them all again (go-back-N), and
+ * the producer only sees a slower server.
+ */
+final class AppendQueue {
+    /** No batch starts while those in flight take this much heap. It also bounds the work in one turn of the loop. */
+    private static final long WINDOW_BYTES = 16 << 20;
+
+    /** How long batches are retried while none is stored. Clients wait 30 seconds for a response by default. */
+    private static final long BUSY_MS_MAX = 20_000;
+
+    private static final long BACKOFF_MS_MAX = 100;
+    private static final long NOT_BUSY = Long.MAX_VALUE;
+
+    private final KafkaConnection client;
+    private final BatchAppender appender;
+    private final LongSupplier clockMs;
+    private final Queue<Queued> waiting = new PriorityQueue<>(Comparator.comparingLong(Queued::number));
+    private final Map<Partition, Chain> chains = new HashMap<>();
+
+    /** The partitions that take no more batches from this connection. */
+    private final Map<Partition, RejectedException> fenced = new HashMap<>();
+
+    private long nextNumber;
+    private long nextLinkId = (UUID.randomUUID().getLeastSignificantBits() >>> 2) + 1;
+    private long inFlightBytes;
+    private long busySinceMs = NOT_BUSY;
+    private boolean isRewinding;
+    private boolean isPaused;
+    private boolean isAdvancing;
+
+    private record Partition(String topic, int index) {}
+
+    private record Queued(long number, Partition partition, PendingBatch batch) {}
+
+    /** A partition's batches in flight. */
+    private static final class Chain {
+        int count;
+        long lastId = BatchLink.NONE;
+    }
+
+    AppendQueue(KafkaConnection client, BatchAppender appender, LongSupplier clockMs) {
+        this.client = client;
+        this.appender = appender;
+        this.clockMs = clockMs;
+        client.onClose(waiting::clear);
+    }
+
+    /** Call {@link #advance} after the last batch of a request. */
+    void add(PendingBatch batch) {
+        waiting.add(new Queued(nextNumber++, new Partition(batch.topic().name(), batch.partition()), batch));
+    }
+
+    /** Loops instead of recursing, because a batch may complete at once. */
+    void advance() {
+        if (isAdvancing || isPaused) {
+            return;
+        }
+        isAdvancing = true;
+        long workBytes = 0;
+        try {
+            while (mayStart() && workBytes < WINDOW_BYTES) {
+                workBytes += start(waiting.remove());
+            }
+        } finally {
+            isAdvancing = false;
+        }
+        if (mayStart()) {
+            pause(1);
+        } else if (chains.isEmpty() && isRewinding) {
+            isRewinding = false;
+            pause(Math.min(1 + busyMs() / 4, BACKOFF_MS_MAX));
+        } else if (chains.isEmpty()) {
+            busySinceMs = NOT_BUSY;
+        }
+    }
+
+    private boolean mayStart() {
+        return !waiting.isEmpty() && !isRewinding && inFlightBytes < WINDOW_BYTES && client.isOpen();
+    }
+
+    private long busyMs() {
+        return Math.max(0, clockMs.getAsLong() - busySinceMs);
+    }
+
+    private void pause(long delayMs) {
+        isPaused = true;
+        client.later(delayMs, () -> {
+            isPaused = false;
+            advance();
+        });
+    }
+
+    /** Returns the number of bytes that it has decoded. */
+    private long start(Queued queued) {
+        PendingBatch pending = queued.batch;
+        RejectedException earlierFailure = fenced.get(queued.partition);
+        if (earlierFailure != null) {
+            pending.fail(earlierFailure);
+            return 0;
+        }
+        if (pending.expectsResponse() && client.isDisconnected()) {
+            // The producer repeats the batch on another connection, perhaps followed by newer ones.
+            pending.fail(KafkaError.REQUEST_TIMED_OUT, null);
+            return 0;
+        }
+        ProducedBatch batch;
+        try {
+            batch = appender.decode(pending);
+        } catch (InvalidBatchException invalid) {
+            client.warn(
+                    "invalid batch",
+                    "rejected records for '" + KafkaTopics.kafkaName(pending.topic()) + "': " + invalid.getMessage());
+            pending.fail(invalid.error(), invalid.getMessage());
+            return ProducedBatch.RECORDS_BYTES_MAX; // what decompressing it may have cost
+        }
+        return send(queued, batch);
+    }
+
+    private long send(Queued queued, ProducedBatch batch) {
+        long bytes = BatchAppender.heapBytes(batch);
+        Chain chain = chains.computeIfAbsent(queued.partition, absent -> new Chain());
+        batch.setLink(new BatchLink(nextLinkId, chain.lastId));
+        chain.lastId = nextLinkId++;
+        chain.count++;
+        inFlightBytes += bytes;
+        Consumer<Runnable> completion = outcome -> client.guard(() -> {
+            inFlightBytes -= bytes;
+            if (--chain.count == 0) {
+                chains.remove(queued.partition);
+            }
+            outcome.run();
+            advance();
+        });
+        appender.append(
+                client,
+                queued.batch,
+                batch,
+                Callback.of(
+                        offset -> completion.accept(() -> onStored(queued, offset)),
+                        failure -> completion.accept(() -> onFailed(queued, failure))));
+        return bytes;
+    }
+
+    private void onStored(Queued queued, long baseOffset) {
+        busySinceMs = NOT_BUSY;
+        queued.batch.succeed(baseOffset);
+    }
+
+    private void onFailed(Queued queued, RejectedException failure) {
+        ErrorCode.Kind kind = failure.errorCode().kind();
+        if (kind == ErrorCode.Kind.BUSY && busyMs() < BUSY_MS_MAX) {
+            busySinceMs = Math.min(busySinceMs, clockMs.getAsLong());
+            isRewinding = true;
+            waiting.add(queued);
+            return;
+        }
+        boolean isRetriable = kind != ErrorCode.Kind.INVALID && kind != ErrorCode.Kind.FORBIDDEN;
+        if (isRetriable && !queued.batch.isIdempotent()) {
+            // Without sequence numbers, the producer's retry looks like the later batches that are already on their
+            // way.
+            fenced.putIfAbsent(queued.partition, failure);
+            client.closeAfterResponses("later records must not overtake rejected ones: " + failure.detail());
+        }
+        queued.batch.fail(failure);
+    }
+}

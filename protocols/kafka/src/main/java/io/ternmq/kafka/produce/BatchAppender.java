@@ -1,0 +1,98 @@
+package io.ternmq.kafka.produce;
+
+import io.ternmq.kafka.connection.KafkaConnection;
+import io.ternmq.kafka.record.InvalidBatchException;
+import io.ternmq.kafka.record.ProducedBatch;
+import io.ternmq.kafka.record.PropertiesEncoder;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Decodes batches and passes them to their shards, within the memory budget. Thread-safe. */
+final class BatchAppender {
+    /** The heap estimate of a message until it is stored, without its content. */
+    private static final int MESSAGE_BYTES = 256;
+
+    private static final long BATCH_HEAP_BYTES_MAX = 2L * ProducedBatch.RECORDS_BYTES_MAX;
+
+    private final Messaging messaging;
+    private final MemoryAccount memory;
+    private final AtomicInteger inFlightCount = new AtomicInteger();
+
+    @SuppressWarnings("ThreadLocalUsage") // one for each event loop
+    private final ThreadLocal<PropertiesEncoder> encoders = ThreadLocal.withInitial(PropertiesEncoder::new);
+
+    BatchAppender(Messaging messaging) {
+        this.messaging = messaging;
+        this.memory = messaging.node().memory();
+    }
+
+    /** @throws InvalidBatchException if the batch can never be stored */
+    ProducedBatch decode(PendingBatch pending) {
+        return new ProducedBatch(
+                pending.topic().name(),
+                pending.topic().queue(pending.partition()),
+                pending.records(),
+                encoders.get(),
+                messaging.node().timeMs());
+    }
+
+    static long heapBytes(ProducedBatch batch) {
+        return batch.contentBytes() + (long) batch.count() * MESSAGE_BYTES;
+    }
+
+    /** Makes one attempt. The result is the base offset. */
+    void append(KafkaConnection client, PendingBatch pending, ProducedBatch batch, Callback<Long> callback) {
+        long bytes = heapBytes(batch);
+        if (bytes > BATCH_HEAP_BYTES_MAX) {
+            callback.onRejected(new RejectedException(
+                    ErrorCode.TOO_LARGE, "records: " + batch.count() + " (expected: a smaller batch)"));
+        } else if (!messaging.topics().isStored(pending.topic(), pending.partition())) {
+            callback.onRejected(
+                    isDeleted(pending.topic())
+                            ? RejectedException.unknownTopic(batch.topic())
+                            : new RejectedException(ErrorCode.BUSY, "the partition is still being created"));
+        } else if (!tryCharge(bytes)) {
+            callback.onRejected(RejectedException.overBudget(memory, MemoryUse.REQUESTS));
+        } else {
+            messaging.append(
+                    client,
+                    pending.topic().shard(pending.partition()),
+                    batch,
+                    Callback.of(
+                            offset -> {
+                                release(bytes);
+                                callback.onSuccess(offset);
+                            },
+                            failure -> {
+                                release(bytes);
+                                callback.onRejected(failure);
+                            }));
+        }
+    }
+
+    private boolean isDeleted(TopicPartitions topic) {
+        return messaging.topics().find(topic.name()) == null;
+    }
+
+    /** A single batch may exceed the budget, because the requests that have filled it may all be waiting for memory. */
+    private boolean tryCharge(long bytes) {
+        if (inFlightCount.getAndIncrement() == 0 && bytes <= memory.budget().sizeBytes() / 4) {
+            memory.charge(MemoryUse.REQUESTS, bytes);
+        } else if (!memory.tryCharge(MemoryUse.REQUESTS, bytes)) {
+            inFlightCount.decrementAndGet();
+            return false;
+        }
+        return true;
+    }
+
+    private void release(long bytes) {
+        memory.release(MemoryUse.REQUESTS, bytes);
+        inFlightCount.decrementAndGet();
+    }
+}
