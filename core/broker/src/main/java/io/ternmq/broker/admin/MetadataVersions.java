@@ -32,8 +32,12 @@ final class MetadataVersions {
         return get(BASE, 0);
     }
 
+    /**
+     * Returns the version up to which no deletion of this kind may be applied any more. A snapshot reflects all earlier
+     * deletions, including those from before the shard existed, which some replicas of the metadata shard remember.
+     */
     long deleted(Deletion.Kind kind) {
-        return get(deletedKey(kind), -1);
+        return Math.max(get(deletedKey(kind), -1), get(Deletion.APPLIED_VERSION, 0) - 1);
     }
 
     boolean hasApplied(Deletion deletion) {
