@@ -4,6 +4,8 @@ import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.ConfigurationFile;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
@@ -11,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,7 @@ public final class LocalMembership {
 
     private final Path directory;
     private final NodeAddress own;
+    private final ConfigurationFile configurationFile;
     private @Nullable NodeMembership current;
     private boolean isJoining;
     private boolean isStaged;
@@ -37,6 +42,7 @@ public final class LocalMembership {
     public LocalMembership(Path directory, NodeAddress own) throws IOException {
         this.directory = directory;
         this.own = own;
+        this.configurationFile = new ConfigurationFile(directory);
         NodeMembership member = NodeMembership.read(directory);
         NodeMembership joining = NodeMembership.read(directory, JOINING);
         this.isJoining = joining != null && (member == null || !member.id().equals(joining.id()));
@@ -142,6 +148,27 @@ public final class LocalMembership {
                 && group.getPeer(before.id()) != null) {
             store(before.with(group));
         }
+    }
+
+    /**
+     * Takes over the configuration of skipped Raft entries. A node that has not been added yet needs none: it cannot
+     * vote until the entry that adds it arrives.
+     */
+    public synchronized void skipTo(AppliedIndex index, RaftConfigurationProto configuration) throws IOException {
+        NodeMembership member = current;
+        if (member == null || !member.hasReplica()) {
+            return;
+        }
+        var group =
+                RaftGroup.valueOf(member.group().getGroupId(), ProtoUtils.toRaftPeers(configuration.getPeersList()));
+        if (!isJoining || group.getPeer(member.id()) != null) {
+            configurationFile.store(group.getGroupId(), index, configuration);
+            update(group);
+        }
+    }
+
+    public ConfigurationFile configurationFile() {
+        return configurationFile;
     }
 
     /**

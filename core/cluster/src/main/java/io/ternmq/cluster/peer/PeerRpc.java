@@ -54,6 +54,8 @@ public enum PeerRpc {
     /** Announces that the leader is about to transfer leadership. The request text is the leader's id. */
     TRANSFER("io.ternmq.Transfer", "Announce"),
 
+    /** Returns the Raft configuration for a node that skips entries: {@link ConfigurationQuery}. */
+    CONFIGURATION("io.ternmq.Configuration", "Get"),
     /** Returns the newest feature level of log entries that the node reads: {@code FollowerVersions}. */
     APPENDS("io.ternmq.Appends", "Version");
 

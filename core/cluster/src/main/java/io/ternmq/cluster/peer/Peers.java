@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -31,6 +33,7 @@ public final class Peers implements AutoCloseable {
     public static final long RESPONSE_TIMEOUT_MS = 3_000;
 
     private final RaftClient client;
+    private final @Nullable NodeIdentity identity;
 
     /**
      * @param group all nodes that may be called
@@ -42,6 +45,7 @@ public final class Peers implements AutoCloseable {
 
     public Peers(RaftGroup group, @Nullable NodeIdentity identity, long timeoutMs) {
         this.client = client(group, identity, timeoutMs);
+        this.identity = identity;
     }
 
     /** Returns a Ratis client that never retries. */
@@ -126,8 +130,26 @@ public final class Peers implements AutoCloseable {
 
     /** Returns the shard's Raft group as known to the given node. */
     public RaftGroup group(RaftPeerId node) throws IOException {
+        return info(node).getGroup();
+    }
+
+    /** See {@link ConfigurationQuery}. The node must have applied the index. */
+    public RaftConfigurationProto configuration(RaftPeer node, long index) throws IOException {
+        String response = PeerRpc.CONFIGURATION.call(
+                NodeMembership.address(node), identity, Long.toString(index), RESPONSE_TIMEOUT_MS);
+        if (response != null) {
+            return ConfigurationQuery.parse(response);
+        }
+        // An older version does not tell at which index a joint configuration begins.
+        return info(node.getId())
+                .getConf()
+                .filter(current -> current.getPeersCount() > 0 && current.getOldPeersCount() == 0)
+                .orElseThrow(() -> new IOException(node.getId() + " is waiting for a change of members"));
+    }
+
+    private GroupInfoReply info(RaftPeerId node) throws IOException {
         try {
-            return client.getGroupManagementApi(node).info(client.getGroupId()).getGroup();
+            return client.getGroupManagementApi(node).info(client.getGroupId());
         } catch (StatusRuntimeException e) {
             throw new IOException(node + " does not respond: " + e.getStatus().getCode(), e);
         }

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>No confirmation leaves in a past term.
  *   <li>An entry is confirmed only once it is on disk, even if the leader has sent it twice.
  *   <li>A vote counts every accepted entry, and a past leader's entries never overwrite its successor's.
- *   <li>A resent entry does not undo a later change of members.
+ *   <li>Neither a resent entry nor a past leader undoes a later change of members.
  *   <li>The term and vote are on disk before a message that depends on them leaves.
  * </ul>
  */
@@ -61,7 +63,7 @@ final class RaftGuard {
         this.onFailure = onFailure;
     }
 
-    /** Returns the server as the transport must see it: AppendEntries and RequestVote pass through this guard. */
+    /** Returns the server as the transport must see it: the requests of other members pass through this guard. */
     RaftServer guardedServer() {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
@@ -78,11 +80,26 @@ final class RaftGuard {
         if (request instanceof RequestVoteRequestProto vote) {
             return vote(vote);
         }
+        if (request instanceof InstallSnapshotRequestProto install) {
+            return installSnapshot(install);
+        }
         try {
             return method.invoke(server, arguments);
         } catch (InvocationTargetException e) {
             throw e.getTargetException();
         }
+    }
+
+    /** Ratis adopts the configuration of a notification even if it rejects the sender as a past leader. */
+    private InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        boolean isPast = request.getLeaderTerm()
+                < member(request.getServerRequest()).getInfo().getCurrentTerm();
+        return server.installSnapshot(
+                isPast
+                        ? request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build()
+                        : request);
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {

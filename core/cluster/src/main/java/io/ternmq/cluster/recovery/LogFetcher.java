@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,15 @@ public final class LogFetcher {
     private final ShardHost host;
     private final Path directory;
     private final AppliedIndexTracker appliedIndexTracker;
+    private final Members members;
     private final BooleanSupplier stopped;
+
+    /** Takes over the configuration of the Raft entries that a fetch skips. */
+    @FunctionalInterface
+    public interface Members {
+        /** Called before the applied index is stored. Returns once the configuration is on disk. */
+        void skipTo(AppliedIndex index, RaftConfigurationProto configuration) throws IOException;
+    }
 
     /** The local log, compared with a source's. */
     private enum Local {
@@ -52,7 +61,12 @@ public final class LogFetcher {
 
     /** @param directory the shard's log directory */
     public LogFetcher(
-            ShardHost host, Path directory, AppliedIndexTracker appliedIndexTracker, BooleanSupplier stopped) {
+            ShardHost host,
+            Path directory,
+            AppliedIndexTracker appliedIndexTracker,
+            Members members,
+            BooleanSupplier stopped) {
+        this.members = members;
         this.host = host;
         this.directory = directory;
         this.appliedIndexTracker = appliedIndexTracker;
@@ -122,6 +136,9 @@ public final class LogFetcher {
         }
         if (local != Local.COMPLETE) {
             replace(transfer, source, local);
+        }
+        if (target.index() > appliedIndexTracker.flushed().index()) {
+            members.skipTo(target, transfer.configuration(target.index()));
         }
         appliedIndexTracker.reset(target);
         LOG.info("Log catch-up from {} completed up to Raft index {}", transfer.name(), target.index());

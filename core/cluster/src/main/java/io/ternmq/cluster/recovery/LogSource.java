@@ -6,6 +6,7 @@ import io.ternmq.cluster.peer.Peers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 
 /** Another replica, from which the log is fetched. */
@@ -13,6 +14,9 @@ public interface LogSource {
     String name();
 
     NodeStatus status() throws IOException;
+
+    /** Returns the Raft configuration with which to continue from an index that the source has applied. */
+    RaftConfigurationProto configuration(long index) throws IOException;
 
     ByteBuffer request(PeerRequest request, long position) throws IOException;
 
@@ -30,6 +34,11 @@ public interface LogSource {
             @Override
             public NodeStatus status() throws IOException {
                 return peers.status(node.getId());
+            }
+
+            @Override
+            public RaftConfigurationProto configuration(long index) throws IOException {
+                return peers.configuration(node, index);
             }
 
             @Override

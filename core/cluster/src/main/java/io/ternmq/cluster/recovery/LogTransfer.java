@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /** Reads one source's log, one MiB at a time. The source keeps serving during the transfer. Single-threaded. */
 final class LogTransfer {
@@ -32,6 +33,14 @@ final class LogTransfer {
 
     String name() {
         return source.name();
+    }
+
+    RaftConfigurationProto configuration(long index) throws UnusableSourceException {
+        try {
+            return source.configuration(index);
+        } catch (IOException e) {
+            throw new UnusableSourceException("it has not reported the members: " + e.getMessage());
+        }
     }
 
     NodeStatus status() throws UnusableSourceException {

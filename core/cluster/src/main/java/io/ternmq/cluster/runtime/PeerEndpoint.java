@@ -7,6 +7,7 @@ import io.ternmq.cluster.leader.LeadershipTransfer;
 import io.ternmq.cluster.membership.BootstrapConfig;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.CatalogPages;
+import io.ternmq.cluster.peer.ConfigurationQuery;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerRpc;
@@ -23,6 +24,7 @@ import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
 import io.ternmq.protocol.net.ProxyProtocol;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -87,6 +89,7 @@ public final class PeerEndpoint {
         responses.put(PeerRpc.INSPECT, local.host()::respondToInspection);
         responses.put(PeerRpc.NEW_SHARD, number -> local.host().respondToShardCheck(Integer.parseInt(number)));
         responses.put(PeerRpc.ZONE, none -> ZoneQuery.response(settings.zone()));
+        responses.put(PeerRpc.CONFIGURATION, index -> configuration(Long.parseLong(index)));
         responses.put(PeerRpc.DATA, none -> startup.bootstrapData());
         responses.put(PeerRpc.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));
@@ -114,6 +117,14 @@ public final class PeerEndpoint {
                         peerService,
                         local.ratis().clientId(),
                         raft));
+    }
+
+    private String configuration(long index) {
+        try {
+            return ConfigurationQuery.response(local.ratis().division().getRaftConf(), index);
+        } catch (IOException | IllegalStateException notRunning) {
+            return "";
+        }
     }
 
     private String remoteMembers() {

@@ -73,8 +73,9 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     void serve() throws IOException {
         NodeMembership known = membership.get();
-        new RaftStorageFiles(settings.directory())
-                .deleteOutdated(local.appliedIndex().flushed().index());
+        AppliedIndex applied = local.appliedIndex().flushed();
+        new RaftStorageFiles(settings.directory()).deleteOutdated(applied);
+        membership.configurationFile().beforeStart(known.group().getGroupId(), applied.index());
         ratis.serve(known.id(), known.group());
     }
 
@@ -158,14 +159,29 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
         var installed = new CompletableFuture<AppliedIndex>();
         replica.execute(() -> {
             try {
-                installed.complete(catchUp.copy());
-                replica.reopen();
+                AppliedIndex copied = catchUp.copy();
+                if (wouldForgetMembers(copied.index())) {
+                    replica.reopen();
+                    restartRaft();
+                } else {
+                    installed.complete(copied);
+                    replica.reopen();
+                }
             } catch (IOException e) {
                 installed.completeExceptionally(e);
                 throw new UncheckedIOException(e);
             }
         });
         return installed;
+    }
+
+    /**
+     * Ratis has the leader's latest configuration from the notification. If that lies after the snapshot, the next entry
+     * discards it, and Ratis returns to the members from before the snapshot.
+     */
+    private boolean wouldForgetMembers(long snapshotIndex) throws IOException {
+        return membership.configurationFile().isUnread(snapshotIndex)
+                && ratis.division().getRaftConf().getLogEntryIndex() > snapshotIndex;
     }
 
     /** Called on the replica thread. */

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
@@ -49,13 +50,15 @@ public final class RaftStorageFiles {
 
     /**
      * Deletes all Raft segments if the shard's log is ahead of them, as after a snapshot install. Ratis would
-     * otherwise continue the last segment and then reject all entries because of the gap.
+     * otherwise continue the last segment and then reject all entries because of the gap. Segments that end in an
+     * earlier term are outdated even if they are longer: their tail, and any configuration in it, was never committed.
      *
-     * @param storedIndex the last Raft index in the shard's log
+     * @param stored the last Raft entry in the shard's log
      */
-    public void deleteOutdated(long storedIndex) throws IOException {
+    public void deleteOutdated(AppliedIndex stored) throws IOException {
         List<LogSegmentPath> segments = segments();
-        if (lastIndex(segments) >= storedIndex) {
+        TermIndex last = lastEntry(segments);
+        if (last.getIndex() >= stored.index() && (stored.index() < 0 || last.getTerm() >= stored.term())) {
             return;
         }
         for (LogSegmentPath segment : segments) {
@@ -106,10 +109,10 @@ public final class RaftStorageFiles {
         Path unused = ShardFiles.moveAside(directory, ShardFiles.REPLACED_SUFFIX);
     }
 
-    private static long lastIndex(List<LogSegmentPath> segments) throws IOException {
-        long[] last = {-1};
-        for (int i = segments.size() - 1; i >= 0 && last[0] < 0; i--) { // the newest segment may be empty
-            read(segments.get(i), entry -> last[0] = entry.getIndex());
+    private static TermIndex lastEntry(List<LogSegmentPath> segments) throws IOException {
+        TermIndex[] last = {TermIndex.INITIAL_VALUE};
+        for (int i = segments.size() - 1; i >= 0 && last[0].getIndex() < 0; i--) { // the newest segment may be empty
+            read(segments.get(i), entry -> last[0] = TermIndex.valueOf(entry));
         }
         return last[0];
     }

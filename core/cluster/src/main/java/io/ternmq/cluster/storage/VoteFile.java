@@ -50,7 +50,7 @@ public final class VoteFile {
             return;
         }
         try {
-            write(metadata);
+            write(directory, COPY, metadata);
         } catch (ClosedByInterruptException e) {
             throw e; // not a disk failure: Ratis interrupted this thread to end an election
         } catch (IOException e) {
@@ -116,7 +116,12 @@ public final class VoteFile {
         }
     }
 
-    private void write(RaftStorageMetadata metadata) throws IOException {
+    /** Creates Ratis' file for a member that has no Raft state. */
+    static void create(LogDirectory directory) throws IOException {
+        write(directory, NAME, RaftStorageMetadata.getDefault());
+    }
+
+    private static void write(LogDirectory directory, String name, RaftStorageMetadata metadata) throws IOException {
         var properties = new Properties();
         properties.setProperty("term", Long.toString(metadata.getTerm()));
         properties.setProperty("votedFor", metadata.getVotedFor().toString());
@@ -126,7 +131,7 @@ public final class VoteFile {
             file.write(ByteBuffer.wrap(text.toString().getBytes(UTF_8)), 0);
             file.fsync();
         }
-        directory.rename(TEMPORARY, COPY);
+        directory.rename(TEMPORARY, name);
         directory.fsync();
     }
 }

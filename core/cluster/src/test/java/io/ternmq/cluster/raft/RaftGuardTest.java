@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.rpc.PeerChannels;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -146,6 +148,26 @@ class RaftGuardTest {
         assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
         assertThat(reply.getMatchIndex()).isEqualTo(1);
         assertThat(follower.division().getGroup().getPeers()).hasSize(3);
+    }
+
+    @Test
+    void aPastLeadersSnapshotNotificationDoesNotChangeTheMembers() throws IOException {
+        assertThat(requestVote(CANDIDATE, 5, 0)).isTrue();
+        var two = RaftConfigurationProto.newBuilder()
+                .addAllPeers(ProtoUtils.toRaftPeerProtos(Peers.others(group.group(), RaftTestGroup.id(CANDIDATE))));
+
+        var unused = GuardedRpc.of(follower.division().getRaftServer())
+                .guard()
+                .guardedServer()
+                .installSnapshot(InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(from(LEADER))
+                        .setLeaderTerm(1)
+                        .setNotification(InstallSnapshotRequestProto.NotificationProto.getDefaultInstance())
+                        .setLastRaftConfigurationLogEntryProto(
+                                LogEntryProto.newBuilder().setConfigurationEntry(two))
+                        .build());
+
+        assertThat(follower.nodes().getPeers()).hasSize(3);
     }
 
     @Test

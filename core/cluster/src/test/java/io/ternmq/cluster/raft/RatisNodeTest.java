@@ -7,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.peer.RatisSettings;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.ConfigurationFile;
 import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -29,6 +33,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +61,25 @@ class RatisNodeTest {
                 .setId(peer(id).getRaftPeerProto())
                 .setLastRpcElapsedTimeMs(silentMs)
                 .build();
+    }
+
+    @Test
+    void aNodeWithoutRaftStateStartsWithTheMembersOfTheEntriesThatItHasSkipped(@TempDir Path data) throws IOException {
+        try (var three = new RaftTestGroup(data, 3, 600_000)) {
+            List<RaftPeer> two = Peers.others(three.group(), RaftTestGroup.id(2));
+            new ConfigurationFile(three.directory(0))
+                    .store(
+                            three.group().getGroupId(),
+                            new AppliedIndex(1, 9, 0),
+                            RaftConfigurationProto.newBuilder()
+                                    .addAllPeers(ProtoUtils.toRaftPeerProtos(two))
+                                    .build());
+
+            three.add();
+            three.serve(0);
+
+            assertThat(three.node(0).nodes().getPeers()).containsExactlyInAnyOrderElementsOf(two);
+        }
     }
 
     @Test

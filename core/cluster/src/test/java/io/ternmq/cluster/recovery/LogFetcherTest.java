@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,7 +122,8 @@ class LogFetcherTest {
         StoredReplica own = damaged(Fault.CORRUPT_ENTRY);
         List<Path> before = own.segments();
         var polls = new AtomicInteger();
-        var fetcher = new LogFetcher(own, own.shard(), own.tracker(), () -> polls.incrementAndGet() > 1);
+        var fetcher = new LogFetcher(
+                own, own.shard(), own.tracker(), (index, members) -> {}, () -> polls.incrementAndGet() > 1);
         List<LogSource> behind = List.of(serve(node().apply(20, "a")));
 
         assertThatThrownBy(() -> fetcher.run(behind)).hasMessageContaining("has only reached position");
@@ -187,6 +189,11 @@ class LogFetcherTest {
         LogSource source = leader.serve(log, () -> {});
         var growing = new LogSource() {
             @Override
+            public RaftConfigurationProto configuration(long index) {
+                return RaftConfigurationProto.getDefaultInstance();
+            }
+
+            @Override
             public String name() {
                 return source.name();
             }
@@ -206,7 +213,8 @@ class LogFetcherTest {
             }
         };
 
-        new LogFetcher(own, own.shard(), own.tracker(), () -> false).runUntilClose(List.of(growing), 5 * 1024);
+        new LogFetcher(own, own.shard(), own.tracker(), (index, members) -> {}, () -> false)
+                .runUntilClose(List.of(growing), 5 * 1024);
 
         assertThat(round).hasValue(rounds);
         assertThat(own.end()).isEqualTo(log.end());
@@ -246,7 +254,12 @@ class LogFetcherTest {
 
     private static LogFetcher fetcher(StoredReplica own) throws IOException {
         var polls = new AtomicInteger();
-        return new LogFetcher(own, own.shard(), own.tracker(), () -> polls.incrementAndGet() > STOP_POLLS_MAX);
+        return new LogFetcher(
+                own,
+                own.shard(),
+                own.tracker(),
+                (index, members) -> {},
+                () -> polls.incrementAndGet() > STOP_POLLS_MAX);
     }
 
     private static void restore(StoredReplica own, LogSource... sources) throws IOException {

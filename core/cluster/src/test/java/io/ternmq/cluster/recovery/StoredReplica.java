@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
 
 /** A node's commit log and applied index in a real directory. */
@@ -113,6 +114,11 @@ final class StoredReplica implements ShardHost {
             @Override
             public String name() {
                 return String.valueOf(data.getFileName());
+            }
+
+            @Override
+            public RaftConfigurationProto configuration(long index) {
+                return RaftConfigurationProto.getDefaultInstance();
             }
 
             @Override
