@@ -103,6 +103,22 @@ class MetadataReplicatorTest {
     }
 
     @Test
+    void aDeletionFromBeforeTheShardExistedIsNotRepeatedByAReplicaThatRemembersIt() {
+        put(first, "orders", 1);
+        first.run(admin -> admin.shard().<Boolean>execute(outcome -> StateCommands.deleteTopic("orders", outcome)));
+        put(first, "orders", 1);
+        MetadataSnapshot remembering = snapshot();
+        first.restart();
+        assertThat(snapshot().deletions()).isEmpty();
+        replicate();
+        int before = queueNo("orders");
+
+        apply(remembering);
+
+        assertThat(queueNo("orders")).isEqualTo(before);
+    }
+
+    @Test
     void aDeletionSurvivesARestartOfTheMetadataShard() {
         put(first, "orders", 1);
         replicate();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,26 @@ class ClusterRecoveryTest {
             Files.move(older, log);
 
             cluster.restart(3).awaitReady();
+            cluster.transferTo(3);
+            cluster.check();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeThatRestoresItsLogLearnsOfTheMembersThatJoinedMeanwhile() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.follow("## Start a cluster");
+            awaitAppliedIndex(cluster, 3);
+            cluster.stop(3);
+            cluster.start("tern server --data n4 --port 13911 --join " + address(1))
+                    .awaitReady();
+            awaitAppliedIndex(cluster, 1);
+            awaitAppliedIndex(cluster, 2);
+            DocumentedCluster.erase(cluster.data(3).resolve("shard-0"));
+
+            cluster.restart(3).awaitReady();
+
             cluster.transferTo(3);
             cluster.check();
         }
