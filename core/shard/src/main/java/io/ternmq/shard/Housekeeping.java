@@ -5,8 +5,10 @@ import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ProducerTable;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +24,10 @@ final class Housekeeping {
      */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
+    private static final long PRODUCER_EXPIRY_INTERVAL_MS = 60_000;
+
     private final CommitLog log;
+    private final ProducerTable producers;
     private final PendingProgress progress;
     private final Leases leases;
     private final RetentionTask retentionTask;
@@ -31,6 +36,7 @@ final class Housekeeping {
     private final long fsyncIntervalMs;
     private long progressDueMs;
     private long fsyncDueMs;
+    private long producerExpiryDueMs;
     private long checkpointDueMs = Long.MAX_VALUE;
     /** Whether the last write of consumer offsets failed because the disk was full. */
     private boolean waitsForSpace;
@@ -38,11 +44,13 @@ final class Housekeeping {
     Housekeeping(
             ShardSettings settings,
             CommitLog log,
+            ProducerTable producers,
             PendingProgress progress,
             Leases leases,
             RetentionTask retentionTask,
             DeletionSweep deletionSweep) {
         this.log = log;
+        this.producers = producers;
         this.progress = progress;
         this.leases = leases;
         this.retentionTask = retentionTask;
@@ -59,6 +67,13 @@ final class Housekeeping {
             progressDueMs = nowMs + PROGRESS_INTERVAL_MS;
             flushProgress(executor);
             count++;
+        }
+        if (nowMs >= producerExpiryDueMs) {
+            producerExpiryDueMs = nowMs + PRODUCER_EXPIRY_INTERVAL_MS;
+            if (producers.hasIdle(nowMs - ProducerSequences.IDLE_MS_MIN)) {
+                executor.accept(new InternalCommand(ProducerSequences::expireIdle));
+                count++;
+            }
         }
         return count + deletionSweep.decide(nowMs, executor) + retentionTask.decide(nowMs, executor);
     }

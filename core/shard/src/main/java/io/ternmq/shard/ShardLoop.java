@@ -148,7 +148,13 @@ final class ShardLoop {
         this.retentionTask = new RetentionTask(
                 settings.log(), log, state, clockJumps, delayed, timed, compaction, relocators, listener, nowMs);
         this.housekeeping = new Housekeeping(
-                settings, log, progress, leases, retentionTask, new DeletionSweep(log, state, timed, transactions));
+                settings,
+                log,
+                state.producers(),
+                progress,
+                leases,
+                retentionTask,
+                new DeletionSweep(log, state, timed, transactions));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(
                 log,

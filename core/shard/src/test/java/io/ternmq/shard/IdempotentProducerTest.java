@@ -96,10 +96,10 @@ class IdempotentProducerTest {
 
     @Test
     void linkedBatchIsRejectedUnlessThePreviousOneWasAccepted() {
-        assertThat(send(new BatchLink(1, BatchLink.NONE), null, "a")).isEqualTo(0L);
-        assertThat(send(new BatchLink(2, 1), null, "b")).isEqualTo(1L);
-        assertThat(send(new BatchLink(4, 3), null, "d")).isEqualTo(ErrorCode.BUSY);
-        assertThat(send(new BatchLink(5, 4), null, "e")).isEqualTo(ErrorCode.BUSY);
+        assertThat(send(new BatchLink(1, BatchLink.NONE, false), null, "a")).isEqualTo(0L);
+        assertThat(send(new BatchLink(2, 1, false), null, "b")).isEqualTo(1L);
+        assertThat(send(new BatchLink(4, 3, false), null, "d")).isEqualTo(ErrorCode.BUSY);
+        assertThat(send(new BatchLink(5, 4, false), null, "e")).isEqualTo(ErrorCode.BUSY);
 
         assertThat(shard.read(TOPIC)).containsExactly("a", "b");
     }
@@ -132,6 +132,18 @@ class IdempotentProducerTest {
         assertThat(send(2, 0, 1, "c")).isEqualTo(2L);
         assertThat(send(1, 0, 1, "e")).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
         assertThat(send(1, 1, 0, "e")).isEqualTo(4L);
+    }
+
+    @Test
+    void stateExpiresByItselfAndARetryResumesTheSequence() {
+        send(1, 0, 0, "a");
+        shard.advance(ProducerSequences.IDLE_MS_MAX + 1);
+        shard.work();
+
+        assertThat(send(1, 0, 1, "b")).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
+        assertThat(send(new BatchLink(1, BatchLink.NONE, true), new ProducerSequence(1, 0, 1), "b"))
+                .isEqualTo(1L);
+        assertThat(send(1, 0, 2, "c")).isEqualTo(2L);
     }
 
     @Test

@@ -71,7 +71,8 @@ public final class ProducerBatchRule implements AppendRule {
             return rule.admits(command, decision);
         }
         int queueNo = topic.queueNo(queueId);
-        ProducerBatchStored original = producers.check(decision, topic.name(), queueNo, sequence, count);
+        ProducerBatchStored original =
+                producers.check(decision, topic.name(), queueNo, sequence, count, link != null && link.isRetry());
         if (original != null) {
             isRepeated = true;
             baseOffset = original.baseOffset();

@@ -37,11 +37,12 @@ public final class ProducerSequences {
      * @throws RejectedException if it is neither
      */
     @Nullable
-    ProducerBatchStored check(Decision decision, String topic, int queueNo, ProducerSequence sequence, int count) {
+    ProducerBatchStored check(
+            Decision decision, String topic, int queueNo, ProducerSequence sequence, int count, boolean isRetry) {
         ProducerTable.Key key = new ProducerTable.Key(queueNo, sequence.producerId());
         ProducerState producer = decision.state().producers().get(topic, key);
         if (producer == null) {
-            checkUnknown(decision, sequence);
+            checkUnknown(decision, sequence, isRetry);
             return null;
         }
         if (sequence.epoch() < producer.epoch()) {
@@ -61,16 +62,17 @@ public final class ProducerSequences {
 
     /**
      * A batch that is not number 0 has either overtaken the producer's first one, or follows batches whose state is gone.
-     * It must not be stored, because librdkafka takes its success to mean that all earlier batches are stored too.
+     * Only a retry is known to be the latter. The former must not be stored, because librdkafka takes its success to mean
+     * that all earlier batches are stored too.
      */
-    private void checkUnknown(Decision decision, ProducerSequence sequence) {
+    private void checkUnknown(Decision decision, ProducerSequence sequence, boolean isRetry) {
         // Existing state proves the upgrade even if a replica is down.
         if (decision.state().producers().isEmpty() && !areReplicasUpgraded.getAsBoolean()) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "idempotent producers: a replica is down or runs an earlier version; upgrade all replicas, and let them run at the same time once");
         }
-        if (sequence.first() != 0) {
+        if (sequence.first() != 0 && !isRetry) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_PRODUCER,
                     "sequence number: " + sequence.first()
@@ -89,13 +91,33 @@ public final class ProducerSequences {
             return false;
         }
         long bytes = HeapBytes.ofProducer(topic);
-        boolean hasCapacity = decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, bytes);
-        long beforeMs = decision.nowMs() - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN);
-        if (producers.hasIdle(beforeMs)) {
-            decision.append(new ProducersExpired(beforeMs));
-        } else {
-            decision.requireMemory(MemoryUse.TRANSACTIONS, bytes);
+        if (!expire(decision, bytes)) {
+            decision.requireMemory(MemoryUse.TRANSACTIONS, bytes + spareBytes(producers));
         }
         return true;
+    }
+
+    /** Drops the state of idle producers. Call periodically. */
+    public static void expireIdle(Decision decision) {
+        if (decision.hasSpace(Decision.RECORDS_BYTES)) {
+            boolean unused = expire(decision, 0);
+        }
+    }
+
+    private static boolean expire(Decision decision, long neededBytes) {
+        ProducerTable producers = decision.state().producers();
+        boolean hasCapacity =
+                decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, neededBytes + spareBytes(producers));
+        long beforeMs = decision.nowMs() - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN);
+        boolean hasIdle = producers.hasIdle(beforeMs);
+        if (hasIdle) {
+            decision.append(new ProducersExpired(beforeMs));
+        }
+        return hasIdle;
+    }
+
+    /** Returns the memory that producers must leave to deduplication and transactions, which share their budget. */
+    private static long spareBytes(ProducerTable producers) {
+        return producers.heapBytes() / 3;
     }
 }

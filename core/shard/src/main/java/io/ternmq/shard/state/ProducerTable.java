@@ -56,7 +56,7 @@ public final class ProducerTable {
         return false;
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return heapBytes;
     }
 

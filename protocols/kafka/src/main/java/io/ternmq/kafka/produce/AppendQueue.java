@@ -143,7 +143,7 @@ final class AppendQueue {
     private long send(Queued queued, ProducedBatch batch) {
         long bytes = BatchAppender.heapBytes(batch);
         Chain chain = chains.computeIfAbsent(queued.partition, absent -> new Chain());
-        batch.setLink(new BatchLink(nextLinkId, chain.lastId));
+        batch.setLink(new BatchLink(nextLinkId, chain.lastId, queued.batch.isRetry()));
         chain.lastId = nextLinkId++;
         chain.count++;
         inFlightBytes += bytes;

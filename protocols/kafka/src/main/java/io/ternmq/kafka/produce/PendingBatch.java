@@ -4,6 +4,7 @@ import io.ternmq.kafka.api.ProduceApi.PartitionResponse;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.record.ProducedBatch;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One partition's batch of a Produce request, as it has arrived.
  *
  * @param expectsResponse false with {@code acks=0}
+ * @param isRetry see {@link RejectedBatches}
  * @param result called once, unless the connection closes
  */
 record PendingBatch(
@@ -21,6 +23,7 @@ record PendingBatch(
         int partition,
         ByteBuffer records,
         boolean expectsResponse,
+        boolean isRetry,
         Consumer<PartitionResponse> result) {
     private static final int MESSAGE_CHARS_MAX = 1_000;
     private static final long NONE = -1;
@@ -38,7 +41,11 @@ record PendingBatch(
     }
 
     void fail(RejectedException failure) {
-        fail(KafkaError.ofPartition(failure.errorCode()), failure.detail());
+        // UNKNOWN_PRODUCER_ID is fatal for several clients. Only a leader of an earlier version rejects the retry too.
+        boolean needsRetry = failure.errorCode() == ErrorCode.UNKNOWN_PRODUCER && !isRetry;
+        fail(
+                needsRetry ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.ofPartition(failure.errorCode()),
+                failure.detail());
     }
 
     static PartitionResponse failed(int partition, KafkaError error, @Nullable String detail) {

@@ -43,6 +43,7 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
         KafkaConnection client = exchange.connection();
         AppendQueue queue =
                 client.attachment(AppendQueue.class, () -> new AppendQueue(client, appender, messaging.node()::timeMs));
+        RejectedBatches rejected = client.attachment(RejectedBatches.class, RejectedBatches::new);
         List<TopicResponse> responses = new ArrayList<>();
         for (TopicData data : request.topicData()) {
             TopicPartitions topic = topics.find(data.name());
@@ -50,15 +51,19 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
             responses.add(new TopicResponse(data.name(), partitions));
             for (PartitionData partition : data.partitionData()) {
                 int index = partition.index();
-                Consumer<PartitionResponse> result =
-                        tracked(client, data.name(), partition, results.reserve(partitions));
+                ByteBuffer records = Objects.requireNonNullElseGet(partition.records(), () -> ByteBuffer.allocate(0));
+                ProducerSequence sequence = ProducedBatch.sequenceOf(records);
+                boolean isRetry = sequence != null && rejected.onArrival(data.name(), index, sequence);
+                Consumer<PartitionResponse> result = results.reserve(partitions);
+                if (sequence != null) {
+                    result = result.andThen(
+                            response -> rejected.onResult(data.name(), index, sequence, response.errorCode()));
+                }
                 KafkaError error = check(client, request.acks(), data.name(), topic, index);
                 if (topic == null || error != KafkaError.NONE) {
                     result.accept(PendingBatch.failed(index, error, null));
                 } else {
-                    ByteBuffer records =
-                            Objects.requireNonNullElseGet(partition.records(), () -> ByteBuffer.allocate(0));
-                    queue.add(new PendingBatch(topic, index, records, request.acks() != 0, result));
+                    queue.add(new PendingBatch(topic, index, records, request.acks() != 0, isRetry, result));
                 }
             }
         }
@@ -73,23 +78,6 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
         return topic != null && error == KafkaError.NONE && !client.principal().maySend(topic.name())
                 ? KafkaError.TOPIC_AUTHORIZATION_FAILED
                 : error;
-    }
-
-    private static Consumer<PartitionResponse> tracked(
-            KafkaConnection client, String topic, PartitionData data, Consumer<PartitionResponse> result) {
-        ByteBuffer records = data.records();
-        ProducerSequence sequence = records == null ? null : ProducedBatch.sequenceOf(records);
-        if (sequence == null) {
-            return result;
-        }
-        return response -> {
-            KafkaError error = client.attachment(RejectedBatches.class, RejectedBatches::new)
-                    .report(topic, data.index(), sequence, response.errorCode());
-            result.accept(
-                    error == response.errorCode()
-                            ? response
-                            : PendingBatch.failed(data.index(), error, response.errorMessage()));
-        };
     }
 
     private static void respond(KafkaExchange<Response> exchange, short acks, List<TopicResponse> responses) {

@@ -117,14 +117,27 @@ class KafkaAppendTest {
             assertThat(produce(client, "overtaken", 0, 0, plain)).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION -1");
             producer.send(record("overtaken", "creates the topic")).get();
 
-            assertThat(List.of(produce(client, "overtaken", 0, 1, plain), produce(client, "overtaken", 0, 1, plain)))
-                    .containsOnly("OUT_OF_ORDER_SEQUENCE_NUMBER -1");
             assertThat(List.of(
-                            produce(reconnected, "overtaken", 0, 1, plain),
-                            produce(reconnected, "overtaken", 0, 1, plain)))
-                    .containsOnly("UNKNOWN_PRODUCER_ID -1");
+                            produce(client, "overtaken", 0, 1, plain),
+                            produce(client, "overtaken", 0, 2, plain),
+                            produce(reconnected, "overtaken", 0, 3, plain)))
+                    .containsOnly("NOT_LEADER_OR_FOLLOWER -1");
             assertThat(produce(client, "overtaken", 0, 0, plain)).isEqualTo("NONE 1");
             assertThat(produce(client, "overtaken", 0, 1, plain)).isEqualTo("NONE 2");
+        }
+    }
+
+    @Test
+    void anUnknownProducerResumesWithItsRetry() throws Exception {
+        var plain = new SimpleRecord("plain".getBytes(UTF_8));
+        try (var producer = server.producer();
+                var client = new WireClient(server.kafkaPorts().get(0))) {
+            producer.send(record("resumed", "creates the topic")).get();
+
+            assertThat(List.of(produce(client, "resumed", 0, 8, plain), produce(client, "resumed", 0, 9, plain)))
+                    .containsOnly("NOT_LEADER_OR_FOLLOWER -1");
+            assertThat(List.of(produce(client, "resumed", 0, 8, plain), produce(client, "resumed", 0, 9, plain)))
+                    .containsExactly("NONE 1", "NONE 2");
         }
     }
 
