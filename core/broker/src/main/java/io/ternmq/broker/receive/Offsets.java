@@ -97,6 +97,19 @@ public final class Offsets {
     }
 
     /**
+     * Returns the queue's log start offset. Unlike the offset of the oldest message, it does not move when compaction
+     * removes that message, because a reader before it has missed no key.
+     */
+    public long start(Client client, String topicName, int queueId) {
+        client.principal().requireViewTopic(topicName);
+        int queueNo = queueNo(topicName, queueId);
+        Topic topic = shard.catalog().topic(topicName);
+        return topic != null && topic.isCompacted()
+                ? shard.queues().trimmedOffset(queueNo)
+                : shard.queues().minOffset(queueNo);
+    }
+
+    /**
      * Queries the offset of the first message stored at or after a time.
      *
      * @param timeMs epoch milliseconds

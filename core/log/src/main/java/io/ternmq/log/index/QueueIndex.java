@@ -289,6 +289,11 @@ public final class QueueIndex implements AutoCloseable {
         return views.minOffset(queueNo);
     }
 
+    /** Returns the offset before which a purge or the topic's retention has deleted all messages. Thread-safe. */
+    public long trimmedOffset(int queueNo) {
+        return views.trimmedOffset(queueNo);
+    }
+
     /** Returns the offset after the last committed message, or 0 for an unknown queue. Thread-safe. */
     public long maxOffset(int queueNo) {
         return views.maxOffset(queueNo);

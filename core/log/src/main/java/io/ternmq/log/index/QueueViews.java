@@ -45,6 +45,10 @@ final class QueueViews {
         }
     }
 
+    long trimmedOffset(int queueNo) {
+        return Math.min(bounds.firstOffset(queueNo), maxOffset(queueNo));
+    }
+
     long maxOffset(int queueNo) {
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {

@@ -13,8 +13,8 @@ public record Fetched(List<Part> parts) {
     /**
      * The result for one partition.
      *
-     * @param result has the offset at which to continue. Its offset range is {@link Messaging#NONE} if the partition's
-     *     shard was not asked, because of an error or because the byte limit was reached
+     * @param result has the offset at which to continue. Its offset range begins at the log start offset, and is
+     *     {@link Messaging#NONE} after an error
      * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; must not be modified
      * @param error why the partition cannot be read; null if it can
      * @param detail describes the error

@@ -18,6 +18,7 @@ public record FindOffset(String topic, int queueId, Target target, long timestam
 
     /** A timestamp is the one that the producer has given the message. */
     public enum Target {
+        /** The log start offset, which compaction does not move. */
         FIRST,
         /** The offset that the next message will get. */
         END,
@@ -40,7 +41,7 @@ public record FindOffset(String topic, int queueId, Target target, long timestam
         Callback<TimestampSearches.Match> matched =
                 callback.after(match -> callback.onSuccess(new Found(match.offset(), match.timestampMs())));
         switch (target) {
-            case FIRST -> callback.onSuccess(new Found(range.begin(), Messaging.NONE));
+            case FIRST -> callback.onSuccess(new Found(offsets.start(client, topic, queueId), Messaging.NONE));
             case END -> callback.onSuccess(new Found(range.end(), Messaging.NONE));
             case TIMESTAMP -> offsets.ofTimestamp(client, topic, queueId, timestampMs, matched);
             case MAX_TIMESTAMP -> offsets.ofMaxTimestamp(client, topic, queueId, matched);

@@ -434,8 +434,9 @@ public final class Messaging {
      * Applies a group's {@link ShareGroupAttributes} before its first receive from a topic in this shard. The result is
      * the lease duration in milliseconds.
      */
-    public void startShareGroup(Caller caller, int shard, String group, String topic, Callback<Integer> callback) {
-        var unused = router.shard(shard).call(caller, new StartShareGroup(group, topic), callback);
+    public void startShareGroup(
+            Caller caller, int shard, String group, TopicPartitions topic, Callback<Integer> callback) {
+        new ShardedGroupStart(router, caller, group, topic, callback).start(shard);
     }
 
     /** Reads one partition by offset. The collector reads the messages straight from the log. */

@@ -66,6 +66,11 @@ public final class PartitionDirectory {
                 .toList();
     }
 
+    public boolean isCompacted(String name) {
+        Topic topic = router.metadata().catalog().topic(name);
+        return topic != null && topic.isCompacted();
+    }
+
     public int shardCount() {
         return router.count();
     }

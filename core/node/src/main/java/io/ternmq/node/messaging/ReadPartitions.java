@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads partitions of one shard, one after the other and without waiting, and copies their records.
  *
+ * @param bytesMax 0 to get only the offset ranges
  * @param isFirst whether the fetch has no record yet, so that the next one may exceed the limit
  */
 record ReadPartitions(Profile profile, String group, List<Fetch.Position> positions, int bytesMax, boolean isFirst)
@@ -43,7 +44,7 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
         private long partsBytes;
         private int startedCount;
         private boolean isAdvancing;
-        private boolean isFull;
+        private boolean isFull = bytesMax == 0;
 
         Reader(ConsumeService consume, Client client, Callback<Fetched> callback) {
             this.consume = consume;
@@ -62,7 +63,7 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
                 if (isFull) {
                     parts.add(withRangeOnly(position));
                 } else {
-                    read(position);
+                    read(position, position.offset());
                 }
             }
             isAdvancing = false;
@@ -75,17 +76,21 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
             try {
                 Offsets.Range range = consume.offsets().range(client, position.topic(), position.queueId());
                 var result = new OffsetReadResult(
-                        OffsetReadResult.Kind.NOTHING, position.offset(), range.begin(), range.end());
+                        OffsetReadResult.Kind.NOTHING, position.offset(), startOffset(position), range.end());
                 return new Fetched.Part(result, Fetched.NO_RECORDS, null, "");
             } catch (RejectedException rejection) {
                 return Fetched.Part.failed(position, rejection);
             }
         }
 
-        private void read(Fetch.Position position) {
+        private long startOffset(Fetch.Position position) {
+            return consume.offsets().start(client, position.topic(), position.queueId());
+        }
+
+        private void read(Fetch.Position position, long offset) {
             var all = TopicSubscription.parse(
                     position.topic(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
-            Read read = new Read(profile, group, all, position.queueId(), position.offset())
+            Read read = new Read(profile, group, all, position.queueId(), offset)
                     .count(Integer.MAX_VALUE)
                     .bytes((int) Math.min(position.bytesMax(), bytesMax - partsBytes));
             consume.read(client, read.toRequest(), this);
@@ -104,6 +109,32 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
 
         @Override
         public void onSuccess(OffsetReadResult result) {
+            Fetch.Position position = current();
+            long start;
+            try {
+                start = startOffset(position);
+            } catch (RejectedException deleted) {
+                onRejected(deleted);
+                return;
+            }
+            boolean isCompactedAway = start <= position.offset() && position.offset() < result.minOffset();
+            OffsetReadResult.Kind kind = result.kind();
+            if (isCompactedAway && kind == OffsetReadResult.Kind.OUT_OF_RANGE) {
+                read(position, result.minOffset());
+                return;
+            }
+            if (isCompactedAway && kind == OffsetReadResult.Kind.NOTHING) {
+                kind = OffsetReadResult.Kind.PASSED_OVER;
+            }
+            onRead(new OffsetReadResult(
+                    kind,
+                    result.nextOffset(),
+                    Math.min(start, result.minOffset()),
+                    result.maxOffset(),
+                    result.queueNo()));
+        }
+
+        private void onRead(OffsetReadResult result) {
             byte[] records = collector == null ? Fetched.NO_RECORDS : collector.records();
             partsBytes += records.length;
             // The record did not fit, or the reader is throttled. The next partitions would fare no better.

@@ -99,7 +99,7 @@ final class ShardedFetch {
     private void read(int sourceIndex) {
         // Another read would wait for the memory that this fetch itself holds.
         boolean isFull = bytes >= bytesMax || (bytes > 0 && !caller.memory().hasCapacity());
-        if (sourceIndex == sources.size() || isFull) {
+        if (sourceIndex == sources.size()) {
             finishOrWatch();
             return;
         }
@@ -124,7 +124,11 @@ final class ShardedFetch {
             call(
                     source,
                     new ReadPartitions(
-                            fetch.profile(), fetch.group(), source.positions, (int) (bytesMax - bytes), bytes == 0),
+                            fetch.profile(),
+                            fetch.group(),
+                            source.positions,
+                            isFull ? 0 : (int) (bytesMax - bytes),
+                            bytes == 0),
                     next);
         }
     }

@@ -35,7 +35,7 @@ final class PendingFetch {
     /** The pause between reads while there are records, but fewer bytes than the consumer wants. */
     private static final long ACCUMULATE_MS = 50;
 
-    /** The size at which a response takes no more records. Compressed bodies and shared headers can reach it. */
+    /** The limit of a response. Only compressed bodies and shared headers expand beyond the profile's read limit. */
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     /** The greatest {@code fetch.min.bytes} that is honoured. */
@@ -55,9 +55,20 @@ final class PendingFetch {
     /** A partition that is read, and its place in the response. */
     private record Source(Fetch.Position position, int partition, List<PartitionData> siblings, int index) {}
 
-    /** Where a connection's next fetch starts, so that the size limit starves no partition. */
+    /**
+     * Where a connection's next fetch starts, so that the size limit starves no partition. It advances by the golden
+     * ratio, because a whole step could cancel out the step by which a client rotates its partitions.
+     */
     private static final class Rotation {
-        int next;
+        private static final double STEP = (Math.sqrt(5) - 1) / 2;
+
+        private double fraction;
+
+        int next(int count) {
+            int index = (int) (fraction * count);
+            fraction = (fraction + STEP) % 1;
+            return index;
+        }
     }
 
     PendingFetch(
@@ -109,8 +120,7 @@ final class PendingFetch {
 
     private void rotate() {
         Rotation rotation = client.attachment(Rotation.class, Rotation::new);
-        Collections.rotate(sources, -Math.floorMod(rotation.next, sources.size()));
-        rotation.next += sources.size() > Fetch.POSITIONS_MAX ? Fetch.POSITIONS_MAX : 1;
+        Collections.rotate(sources, -rotation.next(sources.size()));
         sources.subList(Math.min(sources.size(), Fetch.POSITIONS_MAX), sources.size())
                 .clear();
     }
@@ -195,23 +205,28 @@ final class PendingFetch {
                 result.minOffset(),
                 null,
                 NONE,
-                records(source.position.offset(), part));
+                records(source.position, part));
     }
 
     /** A batch without records moves the consumer past offsets whose messages were compacted away. */
-    private ByteBuffer records(long offset, Fetched.Part part) {
+    private ByteBuffer records(Fetch.Position position, Fetched.Part part) {
+        long offset = position.offset();
+        int lengthMax = Math.max(0, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)) - encodedBytes;
         long nextOffset = Math.min(part.result().nextOffset(), offset + Integer.MAX_VALUE);
-        if (nextOffset <= offset || encodedBytes >= RESPONSE_BYTES_MAX) {
+        if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.HEADER_BYTES)) {
             return ByteBuffer.allocate(0);
         }
-        var batch = new BatchEncoder(offset, part.records().length);
-        int lengthMax = BatchEncoder.HEADER_BYTES + RESPONSE_BYTES_MAX - encodedBytes;
+        var batch = new BatchEncoder(
+                offset, part.records().length, topics.directory().isCompacted(position.topic()));
+        batch.limit(lengthMax, encodedBytes == 0);
         for (var messages = new BatchedRecords(part.records()); messages.next(); ) {
-            if (messages.offset() >= nextOffset || batch.length() >= lengthMax) {
+            if (messages.offset() >= nextOffset || !batch.add(messages.offset(), messages)) {
                 nextOffset = Math.min(nextOffset, messages.offset());
                 break;
             }
-            batch.add(messages.offset(), messages);
+        }
+        if (nextOffset == offset) {
+            return ByteBuffer.allocate(0);
         }
         encodedBytes += batch.length();
         return batch.finish(nextOffset);

@@ -37,6 +37,9 @@ public final class BatchEncoder {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final PropertyScanner scanner = new PropertyScanner();
     private final long baseOffset;
+    private final boolean isCompacted;
+    private int lengthMax = Integer.MAX_VALUE;
+    private boolean takesAnyFirst;
     private byte[] out;
     private int length = BatchLayout.RECORDS;
     private int count;
@@ -51,29 +54,40 @@ public final class BatchEncoder {
     private boolean isBodyNull;
     private boolean describesBase;
 
-    /** @param baseOffset at most the offset of the first message */
-    public BatchEncoder(long baseOffset, int bytesExpected) {
+    /**
+     * @param baseOffset at most the offset of the first message
+     * @param isCompacted whether the topic is compacted, so that another protocol's empty body is a tombstone
+     */
+    public BatchEncoder(long baseOffset, int bytesExpected, boolean isCompacted) {
+        this.isCompacted = isCompacted;
         this.baseOffset = baseOffset;
         this.out = new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected];
+    }
+
+    /** @param mayFirstExceed whether the first message is added whatever its size, so that the consumer makes progress */
+    public void limit(int bytesMax, boolean mayFirstExceed) {
+        lengthMax = bytesMax;
+        takesAnyFirst = mayFirstExceed;
     }
 
     public int length() {
         return length;
     }
 
-    /** Adds a message whose offset is greater than those before, and less than 2^31 beyond the base. */
-    public void add(long offset, byte[] message) {
+    /**
+     * Adds a message whose offset is greater than those before, and less than 2^31 beyond the base. Returns false if it
+     * exceeds the limit.
+     */
+    public boolean add(long offset, byte[] message) {
         var messages = new BatchedRecords(message);
-        if (messages.next()) {
-            add(offset, messages);
-        }
+        return !messages.next() || add(offset, messages);
     }
 
     /** Adds the current message. The messages of a stored batch must be added in order, from its base on. */
-    public void add(long offset, BatchedRecords message) {
+    public boolean add(long offset, BatchedRecords message) {
         long timestamp = message.bornTimestamp();
-        baseTimestamp = count++ == 0 ? timestamp : baseTimestamp;
-        maxTimestamp = Math.max(maxTimestamp, timestamp);
+        baseTimestamp = count == 0 ? timestamp : baseTimestamp;
+
         byte[] value = message.bytes();
         int valueIndex = message.bodyIndex();
         int valueLength = message.bodyLength();
@@ -91,11 +105,19 @@ public final class BatchEncoder {
             describesBase = hasBaseProperties;
         }
         valueLength = isBodyNull && valueLength == 0 ? NONE : valueLength;
+        int lengthBefore = length;
         begin(offset, timestamp, bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
         bytes(keySource, keyIndex, keyLength);
         bytes(value, valueIndex, valueLength);
         System.arraycopy(encodedHeaders, 0, out, length, encodedHeaders.length);
         length += encodedHeaders.length;
+        if (length > lengthMax && !(takesAnyFirst && count == 0)) {
+            length = lengthBefore;
+            return false;
+        }
+        count++;
+        maxTimestamp = Math.max(maxTimestamp, timestamp);
+        return true;
     }
 
     private void describe(byte[] encodedProperties, boolean isStillCompressed) {
@@ -106,6 +128,7 @@ public final class BatchEncoder {
         Map<String, String> properties = MessageProperties.parse(view, 0, encodedProperties.length);
         BinaryFields fields = BinaryFields.of(properties);
         List<BinaryFields.Header> headers = new ArrayList<>(fields.headers());
+        headers.removeIf(header -> header.name().equals(ExtensionHeaders.DELAY_MS));
         String tag = properties.get(PropertyNames.TAGS);
         if (tag != null && headers.stream().noneMatch(header -> header.name().equals(ExtensionHeaders.TAG))) {
             headers.add(new BinaryFields.Header(ExtensionHeaders.TAG, utf8(tag)));
@@ -117,7 +140,8 @@ public final class BatchEncoder {
         keySource = key == null ? encodedProperties : key;
         keyIndex = 0;
         keyLength = key == null ? NONE : key.length;
-        isBodyNull = fields.isBodyNull();
+        isBodyNull = fields.isBodyNull()
+                || (isCompacted && key != null && !properties.containsKey(PropertyNames.EMPTY_BODY));
         encodedHeaders = encode(headers);
     }
 
@@ -132,6 +156,7 @@ public final class BatchEncoder {
             if (scanner.nameIs(PropertyNames.KEYS)) {
                 keyIndex = scanner.valueIndex();
                 keyLength = scanner.valueLength();
+                isBodyNull = isCompacted;
             } else if (!scanner.nameIs(PropertyNames.UNIQUE_KEY) && !scanner.nameIs(PropertyNames.MSG_REGION)) {
                 return false;
             }

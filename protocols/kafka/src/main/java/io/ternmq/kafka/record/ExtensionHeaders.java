@@ -14,8 +14,11 @@ final class ExtensionHeaders {
     /** Marks a body that a RocketMQ client has compressed and that the server could not decompress. */
     static final String COMPRESSED = "tern-compressed";
 
+    /** Consumers do not get this one, because a client that forwards headers would delay the record again. */
+    static final String DELAY_MS = "tern-delay-ms";
+
     private static final String ID = "tern-id";
-    private static final String DELAY_MS = "tern-delay-ms";
+
     private static final String DELIVER_AT = "tern-deliver-at";
 
     private ExtensionHeaders() {}

@@ -89,7 +89,7 @@ final class Acquisition {
             fail(partitions, new ShareException(KafkaError.UNKNOWN_TOPIC_ID, "no topic has this id"));
             return;
         }
-        var source = new ShareSource(topic, new HashMap<>());
+        var source = new ShareSource(topic, topics.directory().isCompacted(topic.name()), new HashMap<>());
         for (SharePartition partition : partitions) {
             KafkaError error = topics.check(client, topic.name(), topic, partition.number());
             if (error != KafkaError.NONE) {
@@ -108,7 +108,7 @@ final class Acquisition {
                 client,
                 shard,
                 session.group(),
-                source.topic().name(),
+                source.topic(),
                 Callback.of(
                         leaseMs -> {
                             session.setLeaseMs(leaseMs);

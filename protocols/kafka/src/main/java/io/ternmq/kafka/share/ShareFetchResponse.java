@@ -45,6 +45,7 @@ final class ShareFetchResponse {
     private final Map<SharePartition, Part> parts = new LinkedHashMap<>();
     private int remainingBytes;
     private boolean hasFailures;
+    private boolean hasRecords;
 
     private static final class Part {
         private final List<ByteBuffer> batches = new ArrayList<>(1);
@@ -97,7 +98,7 @@ final class ShareFetchResponse {
         byPartition.forEach((partition, leased) -> {
             leased.sort(Comparator.comparingLong(delivery -> offset(topic, delivery)));
             boolean isWanted = session.partitions.contains(partition);
-            int count = isWanted ? encode(part(partition), topic, leased) : 0;
+            int count = isWanted ? encode(part(partition), source, leased) : 0;
             ranges(topic, leased.subList(0, count), untilMs, (range, attempt) -> {
                 session.acquired.add(partition, range);
                 part(partition).acquired.add(new AcquiredRecords(range.first(), range.last(), (short)
@@ -121,24 +122,32 @@ final class ShareFetchResponse {
     }
 
     /** Returns how many of the messages had room. */
-    private int encode(Part part, TopicPartitions topic, List<Delivery> leased) {
+    private int encode(Part part, ShareSource source, List<Delivery> leased) {
+        TopicPartitions topic = source.topic();
         int next = 0;
         while (next < leased.size() && remainingBytes > 0) {
             long baseOffset = offset(topic, leased.get(next));
-            long last;
+
             var batch = new BatchEncoder(
                     baseOffset,
                     leased.subList(next, leased.size()).stream()
                             .mapToInt(each -> each.record().length)
-                            .sum());
-            do {
-                last = offset(topic, leased.get(next));
-                batch.add(last, leased.get(next++).record());
-            } while (next < leased.size()
-                    && batch.length() < remainingBytes
-                    && offset(topic, leased.get(next)) - baseOffset < Integer.MAX_VALUE);
+                            .sum(),
+                    source.isCompacted());
+            batch.limit(remainingBytes, !hasRecords);
+            int first = next;
+            while (next < leased.size()
+                    && offset(topic, leased.get(next)) - baseOffset < Integer.MAX_VALUE
+                    && batch.add(
+                            offset(topic, leased.get(next)), leased.get(next).record())) {
+                next++;
+            }
+            if (next == first) {
+                break;
+            }
+            hasRecords = true;
             remainingBytes -= batch.length();
-            part.batches.add(batch.finish(last + 1));
+            part.batches.add(batch.finish(offset(topic, leased.get(next - 1)) + 1));
         }
         return next;
     }

@@ -37,11 +37,8 @@ final class ShareSession {
     /** The heap estimate of a partition or a range. */
     private static final int ENTRY_BYTES = 192;
 
-    /** A consumer that closes its session has not failed, so its deliveries do not count as attempts. */
-    private static final Settlement CLOSED = new Settlement.Released(0);
-
-    /** The leases of a consumer that disconnects expire at once. Its records may have made it crash. */
-    private static final Settlement DISCONNECTED = new Settlement.Extended(1);
+    /** The leases of a consumer that closes or disconnects expire at once. Its records may have made it fail. */
+    private static final Settlement EXPIRED = new Settlement.Extended(1);
 
     final AcquiredRecordTable acquired;
     final Set<SharePartition> partitions = new LinkedHashSet<>();
@@ -74,7 +71,7 @@ final class ShareSession {
     static ShareSession of(Messaging messaging, KafkaConnection client) {
         return client.attachment(ShareSession.class, () -> {
             var session = new ShareSession(messaging, client);
-            client.onClose(() -> session.end(DISCONNECTED));
+            client.onClose(session::close);
             return session;
         });
     }
@@ -194,10 +191,7 @@ final class ShareSession {
     }
 
     void close() {
-        end(CLOSED);
-    }
 
-    private void end(Settlement settlement) {
         if (listed != null) {
             for (int shard : shards) {
                 messaging.leave(DetachedCaller.of(client), shard, group, listed);
@@ -210,6 +204,6 @@ final class ShareSession {
         partitions.clear();
         started.clear();
         updateCharge();
-        acquired.settleAll(settlement);
+        acquired.settleAll(EXPIRED);
     }
 }

@@ -9,4 +9,4 @@ import java.util.Map;
  *
  * @param byShard the session's partitions that this broker serves
  */
-record ShareSource(TopicPartitions topic, Map<Integer, List<SharePartition>> byShard) {}
+record ShareSource(TopicPartitions topic, boolean isCompacted, Map<Integer, List<SharePartition>> byShard) {}

@@ -63,6 +63,8 @@ class KafkaAppendTest {
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> {
                         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
+                            assertThat(record.headers().headers("tern-delay-ms"))
+                                    .isEmpty();
                             values.add(new String(record.value(), UTF_8));
                         }
                         return values.contains(last);

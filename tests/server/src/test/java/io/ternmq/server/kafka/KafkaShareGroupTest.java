@@ -31,6 +31,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -231,8 +232,39 @@ class KafkaShareGroupTest {
         }
 
         try (var consumer = consumer(server, "slow")) {
-            assertThat(next(consumer)).map(KafkaShareGroupTest::text).containsExactly("b@1#1");
+            assertThat(next(consumer)).map(KafkaShareGroupTest::text).containsExactly("b@1#2");
         }
+    }
+
+    @Test
+    void onlyTheFirstRecordMayExceedTheFetchSize() throws Exception {
+        create(admin, "sized", 1, EARLIEST);
+        send(server, "sized", List.of("x".repeat(30_000), "x".repeat(10_000), "x".repeat(10_000), "x".repeat(10_000)));
+
+        try (var consumer = consumer(server, "sized", "fetch.max.bytes=25000")) {
+            assertThat(next(consumer)).hasSize(1);
+            assertThat(next(consumer)).hasSizeLessThan(3);
+        }
+    }
+
+    @Test
+    void existingGroupReadsNewPartitionsFromTheirBeginning() throws Exception {
+        create(admin, "growing", 1);
+        admin.alterShareGroupOffsets("growing", Map.of(new TopicPartition("growing", 0), 0L))
+                .all()
+                .get();
+        admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(4)))
+                .all()
+                .get();
+        send(server, "growing", List.of("a", "b", "c", "d"));
+
+        List<String> values = new ArrayList<>();
+        try (var consumer = consumer(server, "growing")) {
+            while (values.size() < 4) {
+                next(consumer).forEach(record -> values.add(record.value()));
+            }
+        }
+        assertThat(values).containsExactlyInAnyOrder("a", "b", "c", "d");
     }
 
     @Test

@@ -1,0 +1,136 @@
+package io.ternmq.server.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.kafka.api.FetchApi;
+import io.ternmq.kafka.codec.KafkaError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a fetch returns from compacted partitions, and from more data than fits into one response. */
+@Tag("slow")
+class KafkaFetchTest {
+    @TempDir
+    Path folder;
+
+    private static void create(KafkaSetup server, int partitions, String policy) throws Exception {
+        try (Admin admin = Admin.create(server.clientSettings())) {
+            admin.createTopics(List.of(
+                            new NewTopic("table", partitions, (short) 1).configs(Map.of("cleanup.policy", policy))))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static List<FetchApi.PartitionData> fetch(WireClient client, List<Integer> partitions, int bytesMax)
+            throws IOException {
+        var wanted = partitions.stream()
+                .map(partition -> new FetchApi.WantedPartition(partition, -1, 0, -1, -1, 1 << 20))
+                .toList();
+        var request = new FetchApi.Request(
+                -1, 0, 1, bytesMax, (byte) 0, 0, -1, List.of(new FetchApi.WantedTopic("table", wanted)), List.of(), "");
+        return client.call(FetchApi.API, 12, request).responses().get(0).partitions();
+    }
+
+    @Test
+    void compactionKeepsTheStartOffset() throws Exception {
+        try (var server = KafkaSetup.server(
+                        folder, 1, "log.retention-time=1s", "log.segment-size=256KiB", "log.checkpoint-interval=1s");
+                var producer = server.producer();
+                var consumer = server.consumer();
+                var client = new WireClient(server.kafkaPorts().get(0))) {
+            create(server, 1, "compact");
+            var partition = new TopicPartition("table", 0);
+            for (int i = 0; i < 3_000; i++) {
+                var unused = producer.send(new ProducerRecord<>("table", new byte[] {1}, new byte[1]));
+            }
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> {
+                        producer.send(new ProducerRecord<>("table", new byte[] {2}, new byte[150_000]))
+                                .get();
+                        return consumer.offsetsForTimes(Map.of(partition, 0L))
+                                        .get(partition)
+                                        .offset()
+                                > 0;
+                    });
+
+            FetchApi.PartitionData data = fetch(client, List.of(0), 1_000).get(0);
+
+            assertThat(data.errorCode()).isEqualTo(KafkaError.NONE);
+            assertThat(data.logStartOffset()).isZero();
+            assertThat(MemoryRecords.readableRecords(data.records())
+                            .records()
+                            .iterator()
+                            .next()
+                            .offset())
+                    .isPositive();
+            assertThat(consumer.beginningOffsets(List.of(partition)).values()).containsExactly(0L);
+        }
+    }
+
+    @Test
+    void anotherProtocolsDeletionIsANullValue() throws Exception {
+        try (var server = KafkaSetup.server(folder, 1);
+                var producer = server.producer();
+                TernMQ mq = TernMQ.open(server.url());
+                var client = new WireClient(server.kafkaPorts().get(0))) {
+            create(server, 1, "compact");
+            producer.send(new ProducerRecord<>("table", "account".getBytes(UTF_8), new byte[0]))
+                    .get();
+            mq.producer().open().send(Message.to("table").key("account").body(""));
+
+            assertThat(MemoryRecords.readableRecords(
+                                    fetch(client, List.of(0), 1_000).get(0).records())
+                            .records())
+                    .map(record -> record.valueSize())
+                    .containsExactly(0, -1);
+        }
+    }
+
+    @Test
+    void everyPartitionGetsItsTurnHoweverTheClientRotatesThem() throws Exception {
+        try (var server = KafkaSetup.server(folder, 2);
+                var producer = server.producer();
+                var client = new WireClient(server.kafkaPorts().get(0))) {
+            create(server, 4, "delete");
+            List<Integer> partitions = new ArrayList<>(List.of(0, 1, 2, 3));
+            for (int partition : partitions) {
+                producer.send(new ProducerRecord<>("table", partition, null, new byte[2_000]))
+                        .get();
+            }
+
+            for (int step = 0; step < 4; step++) {
+                Set<Integer> served = new HashSet<>();
+                for (int i = 0; i < 16; i++) {
+                    Collections.rotate(partitions, step);
+                    List<FetchApi.PartitionData> all = fetch(client, partitions, 1_000);
+                    assertThat(all).map(FetchApi.PartitionData::highWatermark).containsOnly(1L);
+                    all.stream()
+                            .filter(data -> data.records().hasRemaining())
+                            .forEach(data -> served.add(data.partitionIndex()));
+                }
+                assertThat(served).as("step %d", step).hasSize(4);
+            }
+        }
+    }
+}
