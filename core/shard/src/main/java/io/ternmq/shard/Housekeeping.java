@@ -5,10 +5,9 @@ import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
-import io.ternmq.shard.dedup.ProducerSequences;
+import io.ternmq.shard.dedup.ProducerExpiry;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.state.PendingProgress;
-import io.ternmq.shard.state.ProducerTable;
 import java.util.function.Consumer;
 
 /**
@@ -24,10 +23,8 @@ final class Housekeeping {
      */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
-    private static final long PRODUCER_EXPIRY_INTERVAL_MS = 60_000;
-
     private final CommitLog log;
-    private final ProducerTable producers;
+    private final ProducerExpiry producerExpiry;
     private final PendingProgress progress;
     private final Leases leases;
     private final RetentionTask retentionTask;
@@ -36,7 +33,7 @@ final class Housekeeping {
     private final long fsyncIntervalMs;
     private long progressDueMs;
     private long fsyncDueMs;
-    private long producerExpiryDueMs;
+
     private long checkpointDueMs = Long.MAX_VALUE;
     /** Whether the last write of consumer offsets failed because the disk was full. */
     private boolean waitsForSpace;
@@ -44,13 +41,13 @@ final class Housekeeping {
     Housekeeping(
             ShardSettings settings,
             CommitLog log,
-            ProducerTable producers,
+            ProducerExpiry producerExpiry,
             PendingProgress progress,
             Leases leases,
             RetentionTask retentionTask,
             DeletionSweep deletionSweep) {
         this.log = log;
-        this.producers = producers;
+        this.producerExpiry = producerExpiry;
         this.progress = progress;
         this.leases = leases;
         this.retentionTask = retentionTask;
@@ -68,13 +65,7 @@ final class Housekeeping {
             flushProgress(executor);
             count++;
         }
-        if (nowMs >= producerExpiryDueMs) {
-            producerExpiryDueMs = nowMs + PRODUCER_EXPIRY_INTERVAL_MS;
-            if (producers.hasIdle(nowMs - ProducerSequences.IDLE_MS_MIN)) {
-                executor.accept(new InternalCommand(ProducerSequences::expireIdle));
-                count++;
-            }
-        }
+        count += producerExpiry.decide(nowMs, executor);
         return count + deletionSweep.decide(nowMs, executor) + retentionTask.decide(nowMs, executor);
     }
 

@@ -12,6 +12,7 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.copy.Relocator;
+import io.ternmq.shard.dedup.ProducerExpiry;
 import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayedDelivery;
@@ -150,7 +151,7 @@ final class ShardLoop {
         this.housekeeping = new Housekeeping(
                 settings,
                 log,
-                state.producers(),
+                new ProducerExpiry(state.producers()),
                 progress,
                 leases,
                 retentionTask,

@@ -60,6 +60,13 @@ class IdempotentProducerTest {
         return sent.stored ? rule.baseOffset() : sent.errorCode;
     }
 
+    private void letExpiryRun() {
+        for (int minute = 0; minute < 13; minute++) {
+            shard.advance(60_000);
+            shard.work();
+        }
+    }
+
     @Test
     void lastFiveBatchesAreRecognized() {
         for (int i = 0; i < 6; i++) {
@@ -125,7 +132,7 @@ class IdempotentProducerTest {
         send(2, 0, 0, "b");
         shard.advance(ProducerSequences.IDLE_MS_MAX);
         send(2, 0, 1, "c");
-        shard.advance(1);
+        letExpiryRun();
         send(3, 0, 0, "d");
         shard.restart();
 
@@ -139,6 +146,10 @@ class IdempotentProducerTest {
         send(1, 0, 0, "a");
         shard.advance(ProducerSequences.IDLE_MS_MAX + 1);
         shard.work();
+        assertThat(send(1, 0, 0, "a"))
+                .as("a repeat just after a jump of the clock")
+                .isEqualTo(0L);
+        letExpiryRun();
 
         assertThat(send(1, 0, 1, "b")).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
         assertThat(send(new BatchLink(1, BatchLink.NONE, true), new ProducerSequence(1, 0, 1), "b"))

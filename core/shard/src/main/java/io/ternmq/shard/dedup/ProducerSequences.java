@@ -90,26 +90,25 @@ public final class ProducerSequences {
         if (!decision.admitsRecords(command, Decision.RECORDS_BYTES)) {
             return false;
         }
-        long bytes = HeapBytes.ofProducer(topic);
-        if (!expire(decision, bytes)) {
-            decision.requireMemory(MemoryUse.TRANSACTIONS, bytes + spareBytes(producers));
+        long bytes = HeapBytes.ofProducer(topic) + spareBytes(producers);
+        if (!decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, bytes)
+                && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+            throw RejectedException.overBudget(decision.memory(), MemoryUse.TRANSACTIONS);
         }
         return true;
     }
 
-    /** Drops the state of idle producers. Call periodically. */
-    public static void expireIdle(Decision decision) {
+    /** Drops the state of the producers that were already idle for too long at the given time. */
+    static void expireIdle(Decision decision, long atMs) {
+        boolean hasCapacity = decision.memory()
+                .hasCapacity(MemoryUse.TRANSACTIONS, spareBytes(decision.state().producers()));
         if (decision.hasSpace(Decision.RECORDS_BYTES)) {
-            boolean unused = expire(decision, 0);
+            boolean unused = expire(decision, atMs - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN));
         }
     }
 
-    private static boolean expire(Decision decision, long neededBytes) {
-        ProducerTable producers = decision.state().producers();
-        boolean hasCapacity =
-                decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, neededBytes + spareBytes(producers));
-        long beforeMs = decision.nowMs() - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN);
-        boolean hasIdle = producers.hasIdle(beforeMs);
+    private static boolean expire(Decision decision, long beforeMs) {
+        boolean hasIdle = decision.state().producers().hasIdle(beforeMs);
         if (hasIdle) {
             decision.append(new ProducersExpired(beforeMs));
         }

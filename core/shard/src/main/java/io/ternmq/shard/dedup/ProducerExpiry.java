@@ -1,0 +1,43 @@
+package io.ternmq.shard.dedup;
+
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.state.ProducerTable;
+import java.util.function.Consumer;
+
+/**
+ * Periodically drops the state of idle producers. Each round goes by the time of the round before, and a jump of the
+ * clock counts as one tick. Producers therefore have minutes to retry their batches after a jump, or after a failover to
+ * a node whose clock is ahead. Shard thread only.
+ */
+public final class ProducerExpiry {
+    private static final long TICK_MS = 60_000;
+    private static final int TICKS_PER_ROUND = 6;
+
+    private final ProducerTable producers;
+    private long nextTickMs;
+    private long tickCount;
+    private long lastRoundMs;
+
+    public ProducerExpiry(ProducerTable producers) {
+        this.producers = producers;
+    }
+
+    /** Submits a command if a round is due, and returns the number of commands. */
+    public int decide(long nowMs, Consumer<Command> executor) {
+        if (nowMs < nextTickMs) {
+            return 0;
+        }
+        nextTickMs = nowMs + TICK_MS;
+        if (tickCount++ % TICKS_PER_ROUND != 0) {
+            return 0;
+        }
+        long atMs = lastRoundMs;
+        lastRoundMs = nowMs;
+        if (!producers.hasIdle(atMs - ProducerSequences.IDLE_MS_MIN)) {
+            return 0;
+        }
+        executor.accept(new InternalCommand(decision -> ProducerSequences.expireIdle(decision, atMs)));
+        return 1;
+    }
+}
