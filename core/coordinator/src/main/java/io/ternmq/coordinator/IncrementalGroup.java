@@ -24,10 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncrementalGroup implements GroupMachine {
     static final int SESSION_TIMEOUT_MS = 45_000;
-    private static final int HEARTBEAT_MS = 1_000;
 
-    /** The interval for a member that waits for partitions. */
-    private static final int HURRIED_HEARTBEAT_MS = 200;
+    /** As in Kafka. It must outlast a slow response, because librdkafka also uses it as the timeout of a heartbeat. */
+    private static final int HEARTBEAT_MS = 5_000;
 
     // The member epochs with a special meaning.
     private static final int JOIN = 0;
@@ -130,8 +129,8 @@ final class IncrementalGroup implements GroupMachine {
         Ownership now = session.member.ownership();
         // A member that reports its partitions may have missed a response.
         boolean isKnown = !isJoin && request.owned() == null && now.assigned().equals(was.assigned());
-        int intervalMs = isSettled(session.member) ? HEARTBEAT_MS : HURRIED_HEARTBEAT_MS;
-        return new RenewedMember(session.id(), now.epoch(), intervalMs, isKnown ? null : now.assigned());
+
+        return new RenewedMember(session.id(), now.epoch(), HEARTBEAT_MS, isKnown ? null : now.assigned());
     }
 
     private static void check(RenewIncremental request) {

@@ -142,10 +142,15 @@ public final class EngineSettings {
                 address -> proxies.trusts(HostAddress.of(address)), line -> warnings.warn("header", line));
     }
 
-    /** Returns whether other machines can reach the remoting ports, directly or through a proxy on this machine. */
+    /** Returns whether other machines can reach the server, directly or through a proxy on this machine. */
     static boolean isExposed(ServerConfig config) {
         return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress()
-                || externalAddress(config).isPresent();
+                || externalAddress(config).isPresent()
+                || externalKafkaAddress(config).isPresent();
+    }
+
+    static Optional<HostPort> externalKafkaAddress(ServerConfig config) {
+        return HostPort.parse(config.get(ServerSetting.EXTERNAL_KAFKA_ADDRESS));
     }
 
     static Optional<HostPort> externalAddress(ServerConfig config) {

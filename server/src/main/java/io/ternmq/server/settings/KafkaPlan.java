@@ -31,6 +31,7 @@ final class KafkaPlan {
                 config.get(ServerSetting.KAFKA_PARTITIONS),
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 EngineSettings.externalAddress(config)
+                        .or(() -> EngineSettings.externalKafkaAddress(config))
                         .map(address -> external(config, address, remoting.brokerPort()))
                         .orElse(null));
     }
@@ -41,7 +42,6 @@ final class KafkaPlan {
         return new KafkaSettings.External(
                 port,
                 configured == 0,
-                HostPort.parse(config.get(ServerSetting.EXTERNAL_KAFKA_ADDRESS))
-                        .orElseGet(() -> new HostPort(address.host(), port)));
+                EngineSettings.externalKafkaAddress(config).orElseGet(() -> new HostPort(address.host(), port)));
     }
 }

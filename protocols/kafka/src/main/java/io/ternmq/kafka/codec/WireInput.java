@@ -10,11 +10,15 @@ public final class WireInput {
     /** The most elements in all arrays of one request. Each becomes an object, however small its encoding is. */
     public static final int ELEMENTS_MAX = 100_000;
 
+    /** The most bytes in all strings of one request. They are copied, and most are repeated in the response. */
+    private static final int TEXT_BYTES_MAX = 8 << 20;
+
     private static final int VARINT_BITS = 7;
     private static final int VARINT_MASK = 0x7f;
 
     private final ByteBuffer bytes;
     private int elements;
+    private int textBytes;
 
     /** @param bytes must have an array */
     public WireInput(ByteBuffer bytes) {
@@ -62,6 +66,11 @@ public final class WireInput {
         int length = isCompact ? unsignedVarint() - 1 : int16();
         if (length > Short.MAX_VALUE) {
             throw new MalformedRequestException("string", length + " bytes", "at most " + Short.MAX_VALUE);
+        }
+        textBytes += Math.max(0, length);
+        if (textBytes > TEXT_BYTES_MAX) {
+            throw new MalformedRequestException(
+                    "strings", textBytes + " bytes", "at most " + TEXT_BYTES_MAX + " in a request");
         }
         ByteBuffer text = slice(length);
         return text == null ? null : new String(text.array(), text.arrayOffset(), length, StandardCharsets.UTF_8);

@@ -25,7 +25,10 @@ public final class ApiTable {
     record Entry<Q extends Record, R extends Record>(Api<Q, R> api, Mode mode, ApiHandler<Q, R> handler) {}
 
     public ApiTable() {
-        add(ApiVersionsApi.API, Mode.PUBLIC, (request, exchange) -> exchange.respond(versions(KafkaError.NONE)));
+        add(ApiVersionsApi.API, Mode.PUBLIC, (request, exchange) -> {
+            exchange.connection().setSoftwareName(request.clientSoftwareName());
+            exchange.respond(versions(KafkaError.NONE));
+        });
     }
 
     public <Q extends Record, R extends Record> void add(Api<Q, R> api, ApiHandler<Q, R> handler) {

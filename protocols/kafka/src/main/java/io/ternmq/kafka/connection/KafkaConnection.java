@@ -57,6 +57,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private volatile boolean isClosed;
     private boolean isDisconnected;
     private boolean isReleased;
+    private boolean isJavaClient;
     private long idleMs;
     private long incompleteMs;
     private long unreadMs;
@@ -82,6 +83,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public String id() {
         return clientId;
+    }
+
+    void setSoftwareName(String name) {
+        isJavaClient = "apache-kafka-java".equals(name);
+    }
+
+    public boolean isJavaClient() {
+        return isJavaClient;
     }
 
     void beginRequest(String id) {

@@ -10,8 +10,11 @@ import io.ternmq.protocol.limit.Rate;
  */
 public record KafkaLimits(int connectionsMax, long stallMs, Rate sends) {
 
-    /** Holds the largest message with room to spare. Kafka's producers send at most 1 MiB by default. */
-    public static final int REQUEST_BYTES_MAX = 8 << 20;
+    /** The largest Produce request, as in Kafka. Several clients fill it by default. */
+    public static final int REQUEST_BYTES_MAX = 100 << 20;
+
+    /** The largest request of another API. Unlike records, its content is decoded all at once. */
+    static final int OTHER_REQUEST_BYTES_MAX = 8 << 20;
 
     /** The largest request of a client that has yet to authenticate. */
     static final int UNAUTHENTICATED_BYTES_MAX = 64 << 10;

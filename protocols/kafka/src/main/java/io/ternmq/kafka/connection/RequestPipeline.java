@@ -151,6 +151,12 @@ final class RequestPipeline {
         if (request == null || !mayStart(request)) {
             return false;
         }
+        if (request.length > KafkaLimits.OTHER_REQUEST_BYTES_MAX && (tokenHandler != null || !isPipelined(request))) {
+            throw new MalformedRequestException(
+                    "request size",
+                    request.length,
+                    "at most " + KafkaLimits.OTHER_REQUEST_BYTES_MAX + " bytes, except for Produce");
+        }
         ApiHandler<byte[], byte[]> handler = tokenHandler;
         tokenHandler = null;
         if (handler == null) {

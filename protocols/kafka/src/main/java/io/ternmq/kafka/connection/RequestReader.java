@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * size is charged to the memory budget before it is allocated. Not thread-safe.
  */
 final class RequestReader {
+
+    /** The part of the memory budget that one request may take. */
+    private static final int BUDGET_PERCENT_MAX = 40;
+
+    private static final int SPARE_BYTES_MAX = 8 << 20;
 
     private final MemoryAccount memory;
 
@@ -60,6 +68,7 @@ final class RequestReader {
      * Returns the next request, whose size the caller must release; null if it needs more bytes, or memory.
      *
      * @throws MalformedRequestException if its size is invalid
+     * @throws RejectedException if it can never fit into the memory budget
      */
     byte @Nullable [] poll(int bytesMax) {
         for (ByteBuf in = input(); in != null; in = input()) {
@@ -72,8 +81,7 @@ final class RequestReader {
             }
             byte[] bytes = request;
             if (bytes == null) {
-                // Requests that filled the budget would leave no room to execute any of them.
-                if (!memory.hasCapacity(MemoryUse.REQUESTS, 2L * size) || !memory.tryCharge(MemoryUse.REQUESTS, size)) {
+                if (!tryCharge()) {
                     return null;
                 }
                 bytes = new byte[size];
@@ -91,6 +99,19 @@ final class RequestReader {
             }
         }
         return null;
+    }
+
+    private boolean tryCharge() {
+        long bytesMax = memory.budget().sizeBytes() * BUDGET_PERCENT_MAX / 100;
+        if (size > bytesMax) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "request size: " + size + " (expected: at most " + bytesMax + " bytes, which is "
+                            + BUDGET_PERCENT_MAX + " % of " + MemoryBudget.SETTING + "; raise the heap, TERN_HEAP)");
+        }
+        // Requests that filled the budget would leave no room to execute any of them.
+        return memory.hasCapacity(MemoryUse.REQUESTS, (long) size + Math.min(size, SPARE_BYTES_MAX))
+                && memory.tryCharge(MemoryUse.REQUESTS, size);
     }
 
     private @Nullable ByteBuf input() {

@@ -135,7 +135,11 @@ final class GroupOffsetHandlers {
         Map<String, Set<Integer>> wanted = group.topics() == null ? null : byTopic(group.topics());
         KafkaConnection client = exchange.connection();
         groups.fetchOffsets(client, NameEscaping.escape(group.groupId()), wanted, reply -> {
-            KafkaError error = GroupReplies.error(reply.error());
+            // librdkafka does not repeat this request after COORDINATOR_NOT_AVAILABLE, and then never reads its
+            // partitions.
+            KafkaError error = reply.error() == GroupError.COORDINATOR_NOT_AVAILABLE
+                    ? KafkaError.COORDINATOR_LOAD_IN_PROGRESS
+                    : GroupReplies.error(reply.error());
             Map<String, Map<Integer, GroupOffset>> found = new TreeMap<>();
             Objects.requireNonNullElse(reply.value(), List.<GroupOffset>of())
                     .forEach(offset -> found.computeIfAbsent(offset.topic(), topic -> new TreeMap<>())

@@ -35,6 +35,9 @@ final class AppendQueue {
     private static final long BACKOFF_MS_MAX = 100;
     private static final long NOT_BUSY = Long.MAX_VALUE;
 
+    /** Java's client takes -1 for an unknown offset. Most others add each record's index, and must not arrive at a real one. */
+    private static final long UNKNOWN_BASE_OFFSET = Integer.MIN_VALUE;
+
     private final KafkaConnection client;
     private final BatchAppender appender;
     private final LongSupplier clockMs;
@@ -167,7 +170,7 @@ final class AppendQueue {
 
     private void onStored(Queued queued, long baseOffset) {
         busySinceMs = NOT_BUSY;
-        queued.batch.succeed(baseOffset);
+        queued.batch.succeed(baseOffset < 0 && !client.isJavaClient() ? UNKNOWN_BASE_OFFSET : baseOffset);
     }
 
     private void onFailed(Queued queued, RejectedException failure) {

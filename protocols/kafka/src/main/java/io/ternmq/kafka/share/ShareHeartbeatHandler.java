@@ -25,9 +25,6 @@ final class ShareHeartbeatHandler implements ApiHandler<Request, Response> {
     private static final int TOPICS_MAX = 1_024;
     private static final int INTERVAL_MS = 5_000;
 
-    /** The interval while a subscribed topic does not exist. */
-    private static final int SHORT_INTERVAL_MS = 500;
-
     private final Node node;
     private final KafkaTopics topics;
     private final KafkaBrokers brokers;
@@ -92,14 +89,13 @@ final class ShareHeartbeatHandler implements ApiHandler<Request, Response> {
         var assigned = new Assignment(assignment.stream()
                 .map(topic -> new AssignedTopic(topic.id(), partitions(topic)))
                 .toList());
-        int intervalMs = assignment.size() < subscription.size() ? SHORT_INTERVAL_MS : INTERVAL_MS;
         return new Response(
                 0,
                 KafkaError.NONE,
                 null,
                 id,
                 epoch,
-                intervalMs,
+                INTERVAL_MS,
                 isChanged || request.subscribedTopicNames() != null ? assigned : null);
     }
 

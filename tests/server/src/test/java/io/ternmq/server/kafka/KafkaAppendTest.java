@@ -101,10 +101,10 @@ class KafkaAppendTest {
                     .containsOnly("NONE 1");
             assertThat(List.of(
                             produce(client, 1, 1, plain, timed("timed")), produce(client, 1, 1, plain, timed("timed"))))
-                    .containsOnly("NONE -1");
+                    .containsOnly("NONE " + Integer.MIN_VALUE);
             assertThat(produce(client, 1, 4, plain)).isEqualTo("OUT_OF_ORDER_SEQUENCE_NUMBER -1");
             assertThat(produce(client, 0, 3, plain)).isEqualTo("INVALID_PRODUCER_EPOCH -1");
-            assertThat(produce(client, 1, 3, timed("last"))).isEqualTo("NONE -1");
+            assertThat(produce(client, 1, 3, timed("last"))).isEqualTo("NONE " + Integer.MIN_VALUE);
         }
 
         assertThat(read(server, "repeated", "last")).containsExactly("first", "plain", "plain", "timed", "last");

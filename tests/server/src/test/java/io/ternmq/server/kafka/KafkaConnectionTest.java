@@ -16,11 +16,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -114,6 +116,19 @@ class KafkaConnectionTest {
             }
             assertThat(only(client.read(FetchApi.API, FETCH, 200)).highWatermark())
                     .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRequestMayBeMuchLargerThanABatch() throws IOException {
+        var batches = Collections.nCopies(
+                20, produce("large", 0, 1, 1_000_000).topicData().get(0));
+        try (WireClient client = connect("large")) {
+            var response = client.call(ProduceApi.API, PRODUCE, new ProduceApi.Request(null, (short) 1, 0, batches));
+
+            assertThat(response.responses())
+                    .map(topic -> topic.partitionResponses().get(0).baseOffset())
+                    .isEqualTo(LongStream.range(0, 20).boxed().toList());
         }
     }
 
