@@ -2,6 +2,7 @@ package io.ternmq.kafka.admin;
 
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.SizeText;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaLimits;
 import io.ternmq.node.admin.AdminCaller;
@@ -54,6 +55,15 @@ final class BrokerConfigs implements ConfigResource {
         return DurationText.parseStored(setting("log.retention-time"))
                 .map(Duration::toMillis)
                 .orElse(-1L);
+    }
+
+    /** Returns how long a record of a compacted topic is certain to be kept. A size limit can remove it at any age. */
+    long uncompactedMs() {
+        if (SizeText.parse(setting("log.retention-size")).orElse(0L) > 0) {
+            return 0;
+        }
+        long ms = retentionMs();
+        return ms < 0 ? Long.MAX_VALUE : ms;
     }
 
     private String setting(String key) {

@@ -70,7 +70,7 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
         Map<String, String> values = new HashMap<>();
         topic.configs()
                 .forEach(config -> values.put(config.name(), ConfigsHandler.required(config.name(), config.value())));
-        TopicAttributes wanted = TopicAttributes.of(values);
+        TopicAttributes wanted = configs.attributes(values);
         List<CreatedConfig> described = configs.entries(wanted.attributes()).stream()
                 .map(entry ->
                         new CreatedConfig(entry.name(), entry.value(), entry.isReadOnly(), entry.source().code, false))

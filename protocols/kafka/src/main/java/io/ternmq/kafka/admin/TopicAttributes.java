@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,19 +36,22 @@ record TopicAttributes(Map<String, String> attributes, List<String> ignored) {
 
     /** Tuning of Kafka's log files, replicas and log cleaner, and checks that the server has its own rules for. */
     private static final Set<String> IGNORED = Set.of("""
-        compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms
+        compression.gzip.level compression.lz4.level compression.type compression.zstd.level
         file.delete.delay.ms flush.messages flush.ms follower.replication.throttled.replicas index.interval.bytes
         leader.replication.throttled.replicas local.retention.bytes local.retention.ms max.compaction.lag.ms
         max.message.bytes message.downconversion.enable message.format.version message.timestamp.after.max.ms
         message.timestamp.before.max.ms message.timestamp.difference.max.ms min.cleanable.dirty.ratio
-        min.compaction.lag.ms min.insync.replicas preallocate remote.log.copy.disable remote.log.delete.on.disable
+        min.insync.replicas preallocate remote.log.copy.disable remote.log.delete.on.disable
         remote.storage.enable segment.bytes segment.index.bytes segment.jitter.ms segment.ms
         unclean.leader.election.enable""".split("\\s+", -1));
 
-    /** @throws AdminRejection if a setting is unknown, is invalid, or asks for behavior that TernMQ lacks */
-    static TopicAttributes of(Map<String, String> configs) {
+    /**
+     * @param uncompactedMs how long the server keeps a record before compaction may remove it
+     * @throws AdminRejection if a setting is unknown, is invalid, or asks for behavior that TernMQ lacks
+     */
+    static TopicAttributes of(Map<String, String> configs, LongSupplier uncompactedMs) {
         var result = new TopicAttributes(new TreeMap<>(), new ArrayList<>());
-        new TreeMap<>(configs).forEach((name, value) -> result.add(name, value.strip()));
+        new TreeMap<>(configs).forEach((name, value) -> result.add(name, value.strip(), uncompactedMs));
         if (TopicConfigs.isCompacted(result.attributes)) {
             result.ignoreRetention(RETENTION_MS, TopicRetention.TIME);
             result.ignoreRetention(RETENTION_BYTES, TopicRetention.SIZE);
@@ -61,14 +65,19 @@ record TopicAttributes(Map<String, String> attributes, List<String> ignored) {
         }
     }
 
-    private void add(String name, String value) {
+    private void add(String name, String value, LongSupplier uncompactedMs) {
         switch (name) {
             case CLEANUP_POLICY -> addPolicy(value);
-            case RETENTION_MS -> {
-                long ms = limit(name, value, 1_000);
-                attributes.put(
-                        TopicRetention.TIME,
-                        ms < 0 || ms > TIME_MS_MAX ? TopicRetention.FOREVER : DurationText.format(ms));
+            case RETENTION_MS -> attributes.put(TopicRetention.TIME, retentionTime(value));
+            case "delete.retention.ms", "min.compaction.lag.ms" -> {
+                long keptMs = uncompactedMs.getAsLong();
+                require(
+                        limit(name, value, 0) <= keptMs,
+                        name,
+                        value,
+                        "at most " + keptMs
+                                + ", for which this server keeps every record of a compacted topic; see log.retention-time and log.retention-size");
+                ignored.add(name + " (log.retention-time applies, which is at least as long)");
             }
             case RETENTION_BYTES -> {
                 long bytes = limit(name, value, 1_024);
@@ -89,6 +98,14 @@ record TopicAttributes(Map<String, String> attributes, List<String> ignored) {
                 ignored.add(name + " (TernMQ has no such topic setting)");
             }
         }
+    }
+
+    private static String retentionTime(String value) {
+        if (value.equals(TopicRetention.CONSUMED)) {
+            return value;
+        }
+        long ms = limit(RETENTION_MS, value, 1_000);
+        return ms < 0 || ms > TIME_MS_MAX ? TopicRetention.FOREVER : DurationText.format(ms);
     }
 
     /** With both policies, Kafka too deletes what exceeds the retention, and does not promise when it compacts. */

@@ -50,6 +50,10 @@ final class TopicConfigs implements ConfigResource {
         return List.copyOf(entries.values());
     }
 
+    TopicAttributes attributes(Map<String, String> values) {
+        return TopicAttributes.of(values, broker::uncompactedMs);
+    }
+
     static boolean isCompacted(Map<String, String> attributes) {
         return attributes
                 .getOrDefault(CLEANUP_POLICY, "")
@@ -88,9 +92,21 @@ final class TopicConfigs implements ConfigResource {
             UnaryOperator<Map<String, String>> edit,
             boolean validateOnly) {
         String stored = NameEscaping.escape(name);
-        Map<String, String> values = values(admin.topics().settings(stored).attributes());
-        Map<String, String> before = TopicAttributes.of(values).attributes();
-        TopicAttributes wanted = TopicAttributes.of(edit.apply(values));
+        Map<String, String> current = admin.topics().settings(stored).attributes();
+        Map<String, String> values = values(current);
+        if (TopicRetention.of(current).untilConsumed()) {
+            values.put(RETENTION_MS, TopicRetention.CONSUMED); // shown as -1, but setting -1 is a change
+        }
+        Map<String, String> before = attributes(values).attributes();
+        TopicAttributes wanted = attributes(edit.apply(values));
+        if (isCompacted(before)
+                && !isCompacted(wanted.attributes())
+                && !wanted.attributes().containsKey(TopicRetention.TIME)) {
+            throw TopicAttributes.invalid(
+                    RETENTION_MS,
+                    "none",
+                    "a value in the request that adds the policy delete, because a compacted topic does not store it");
+        }
         Map<String, String> changes = new TreeMap<>(wanted.attributes());
         before.keySet().forEach(key -> changes.putIfAbsent(key, ""));
         changes.entrySet().removeAll(before.entrySet());

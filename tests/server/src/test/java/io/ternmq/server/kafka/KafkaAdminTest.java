@@ -160,6 +160,10 @@ class KafkaAdminTest {
                         "keep",
                         "message.timestamp.type",
                         "LogAppendTime",
+                        "delete.retention.ms",
+                        "18000001",
+                        "min.compaction.lag.ms",
+                        "18000001",
                         "retension.ms",
                         "1")
                 .forEach((name, value) -> assertRejected(
@@ -198,6 +202,41 @@ class KafkaAdminTest {
                         .all(),
                 PolicyViolationException.class,
                 "");
+    }
+
+    @Test
+    void aCompactedTopicStartsDeletingOnlyWithAnExplicitRetention() throws Exception {
+        var settings = Map.of("cleanup.policy", "compact", "retention.ms", "-1", "delete.retention.ms", "18000000");
+        admin.createTopics(List.of(new NewTopic("table", 1, (short) 1).configs(settings)))
+                .all()
+                .get();
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "table");
+        var delete = new AlterConfigOp(new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.APPEND);
+        var forever = new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
+
+        assertFails(
+                admin.incrementalAlterConfigs(Map.of(topic, List.of(delete))).all(),
+                InvalidConfigurationException.class,
+                "retention.ms");
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(delete, forever)))
+                .all()
+                .get();
+        assertThat(configs("table")).containsEntry("retention.ms", "-1");
+    }
+
+    @Test
+    void unlimitedRetentionReplacesDeletionOnConsumption() throws Exception {
+        try (TernMQ queue =
+                TernMQ.at(server.url()).set("request.timeout", "30s").open()) {
+            queue.admin().putTopic("work", 1, Map.of("retention.time", "consumed"));
+
+            alter("work", "retention.bytes", "5000", AlterConfigOp.OpType.SET);
+            assertThat(queue.admin().topicSettings("work").orElseThrow().attributes())
+                    .containsEntry("retention.time", "consumed");
+            alter("work", "retention.ms", "-1", AlterConfigOp.OpType.SET);
+            assertThat(queue.admin().topicSettings("work").orElseThrow().attributes())
+                    .containsEntry("retention.time", "forever");
+        }
     }
 
     @Test
