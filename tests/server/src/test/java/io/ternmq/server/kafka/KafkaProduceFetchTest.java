@@ -157,9 +157,9 @@ class KafkaProduceFetchTest {
 
         try (var client = new WireClient(server.kafkaPorts().get(0))) {
             assertThat(client.call(FetchApi.API, 12, request).responses().get(0).partitions())
-                    .as("the second shard was not asked")
+                    .as("the second shard reports its end offset")
                     .extracting(FetchApi.PartitionData::highWatermark)
-                    .containsExactly(1L, -1L);
+                    .containsExactly(1L, 1L);
         }
     }
 
