@@ -21,6 +21,7 @@ import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,36 @@ abstract class LeaseContract extends TopicContract {
 
     LeaseContract() {
         super(1);
+    }
+
+    /** {@code -Dternmq.backlog=1000000} runs the long form. */
+    @Test
+    void aStuckKeyWithALongBacklogBlocksNoOtherKey() {
+        int backlog = Integer.getInteger("ternmq.backlog", 9_000);
+        Duration patience = Duration.ofSeconds(90 + backlog / 2_000);
+        Producer producer = mq.producer().timeout(LONG).open();
+        for (int from = 0; from < backlog; from += 500) {
+            producer.send(IntStream.range(from, from + 500)
+                    .mapToObj(i -> Message.to(topic).orderingGroup("hot").body(Integer.toString(i)))
+                    .toList());
+        }
+        mq.send(Message.to(topic).orderingGroup("other").body("other"));
+        try (Receiver receiver = mq.receiver(group, topic).ordered().open()) {
+            Lease stuck = receiver.receive(1, Duration.ofHours(1), LONG).get(0);
+            List<String> handled = Collections.synchronizedList(new ArrayList<>());
+            mq.consumer(group)
+                    .ordered()
+                    .on(topic, message -> handled.add(message.text()))
+                    .start();
+
+            await().atMost(patience).until(() -> !handled.isEmpty());
+            assertThat(handled).containsExactly("other");
+
+            stuck.ack();
+            await().atMost(patience).until(() -> handled.size() >= backlog);
+            assertThat(IntStream.range(1, backlog)).allMatch(i -> handled.get(i).equals(Integer.toString(i)));
+            await().until(() -> mq.admin().lag(group, topic).equals(Lag.NONE));
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
@@ -81,9 +82,13 @@ public final class Backlog {
 
     /**
      * The lease state of a queue. No message at or after {@code nextOffset} has been delivered. Of the messages before
-     * that offset, {@code openCount} are unacknowledged.
+     * that offset, {@code openCount} are in flight and {@code parkedCount} wait with their ordering keys.
      */
-    private record Leased(long nextOffset, int openCount) {}
+    private record Leased(long nextOffset, int openCount, long parkedCount) {
+        Leased(ParkedLeaseState state) {
+            this(state.nextOffset(), state.open().size(), state.parkedCount());
+        }
+    }
 
     /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
     public synchronized Snapshot recent() {
@@ -140,7 +145,7 @@ public final class Backlog {
         state.leases()
                 .forEach(queue -> all.put(
                         new QueueRef(queue.group(), queue.topic(), queue.queueId()),
-                        new Leased(queue.nextOffset(), queue.open().size())));
+                        new Leased(ParkedLeaseState.of(queue))));
         return all;
     }
 
@@ -160,6 +165,7 @@ public final class Backlog {
             }
             Leased leased = leases.isEmpty() ? null : leases.get(new QueueRef(group, topic.name(), queueId));
             ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
+            ready += leased == null ? 0 : leased.parkedCount;
             inFlight += leased == null ? 0 : leased.openCount;
             long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
             oldestMs = storedMs < 0 ? oldestMs : Math.min(oldestMs, storedMs);

@@ -1,4 +1,4 @@
-/** The numbers of a topic's partitions across shards. */
+/** The numbers of a topic's partitions across shards, and the rules of ordered consumption that engines share. */
 @NullMarked
 package io.ternmq.protocol.partition;
 

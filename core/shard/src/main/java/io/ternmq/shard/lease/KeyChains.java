@@ -33,6 +33,29 @@ final class KeyChains {
         return byKey.getOrDefault(messageLease.orderingKey(), NONE);
     }
 
+    int count(long key) {
+        return byKey.getOrDefault(key, NONE).size();
+    }
+
+    /** Returns the first message of each key. */
+    List<MessageLease> firsts() {
+        return byKey.values().stream().map(Deque::element).toList();
+    }
+
+    /** Returns the undelivered messages at the end of the lease's chain, newest first, sparing its first ones. */
+    List<MessageLease> undeliveredTail(MessageLease messageLease, int sparedCount) {
+        Deque<MessageLease> chain = of(messageLease);
+        List<MessageLease> tail = new ArrayList<>();
+        for (Iterator<MessageLease> rest = chain.descendingIterator(); tail.size() < chain.size() - sparedCount; ) {
+            MessageLease last = rest.next();
+            if (!last.isVisible() || last.attempts() > 0) {
+                break;
+            }
+            tail.add(last);
+        }
+        return tail;
+    }
+
     /** Collects the keys that have a message before the offset. */
     void addKeysBefore(long offset, Set<Long> keys) {
         for (Deque<MessageLease> chain : byKey.values()) {
@@ -57,7 +80,11 @@ final class KeyChains {
     MessageLease remove(MessageLease messageLease) {
         Deque<MessageLease> chain = of(messageLease);
         boolean wasFirst = chain.peekFirst() == messageLease;
-        chain.remove(messageLease);
+        if (chain.peekLast() == messageLease) {
+            chain.removeLast();
+        } else {
+            chain.remove(messageLease);
+        }
         if (chain.isEmpty()) {
             byKey.remove(messageLease.orderingKey());
         }

@@ -1,12 +1,17 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.record.QueueLeaseState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,16 @@ final class LeaseJournal {
 
     private final QueueLeases queue;
     private final LongArrayList closed = new LongArrayList();
+
+    /** The entries of messages that were parked. Only a record that lists their keys as parked may close them. */
+    private final LongArrayList evicted = new LongArrayList();
+
+    /** The recorded entries that describe the parked keys; see {@link ParkedLeaseState}. */
+    private List<InFlightMessage> parkedEntries = List.of();
+
+    private long firstParkedOffset = ParkedKeys.NONE;
+    private long recordedNextOffset;
+    private boolean isParkedChanged;
     private long markOffset;
     private long invisibleMs;
     private long longestSinceRecordMs;
@@ -57,7 +72,10 @@ final class LeaseJournal {
         this.markOffset = floorOffset;
     }
 
-    void restore(QueueLeaseState persisted) {
+    void restore(QueueLeaseState persisted, ParkedLeaseState decoded) {
+        parkedEntries = ParkedLeaseState.entries(decoded.nextOffset(), decoded.parked());
+        firstParkedOffset = parkedEntries.isEmpty() ? ParkedKeys.NONE : persisted.nextOffset();
+        recordedNextOffset = decoded.nextOffset();
         markOffset = persisted.markOffset();
         invisibleMs = persisted.invisibleMs();
     }
@@ -78,7 +96,27 @@ final class LeaseJournal {
 
     /** Records the closing of a message that the log lists as in flight. */
     void closed(long offset) {
-        closed.addLong(offset);
+        closed.addLong(entryOffset(offset));
+    }
+
+    void evicted(MessageLease messageLease) {
+        isParkedChanged = true;
+        if (messageLease.isPersisted()) {
+            evicted.addLong(entryOffset(messageLease.offset()));
+        }
+    }
+
+    void onParkedChanged() {
+        isParkedChanged = true;
+    }
+
+    /** Returns whether a new delivery may be recorded as parked, or lie further ahead than a restart looks. */
+    boolean isParkingOutdated() {
+        return isParkedChanged || (!parkedEntries.isEmpty() && queue.nextOffset() > recordedNextOffset + MARK_AHEAD);
+    }
+
+    private long entryOffset(long offset) {
+        return ParkedLeaseState.entryOffset(offset, firstParkedOffset);
     }
 
     /**
@@ -116,7 +154,17 @@ final class LeaseJournal {
 
     /** Returns the maximum size of the change record. */
     long recordBytes(int openCount) {
-        return Decision.RECORDS_BYTES + (long) InFlightMessage.BYTES * openCount + (long) Long.BYTES * closed.size();
+        long entryCount = openCount;
+        long closedCount = closed.size();
+        if (involvesParking()) {
+            entryCount += 1 + ParkedLeaseState.ENTRIES_PER_KEY * ParkedKeys.KEYS_MAX;
+            closedCount += entryCount + evicted.size();
+        }
+        return Decision.RECORDS_BYTES + InFlightMessage.BYTES * entryCount + Long.BYTES * closedCount;
+    }
+
+    private boolean involvesParking() {
+        return isParkedChanged || !parkedEntries.isEmpty();
     }
 
     /** Returns the lease changes since the last record. */
@@ -129,7 +177,45 @@ final class LeaseJournal {
         // This record lists the earlier leases individually, so invisibleMs no longer has to cover them.
         invisibleMs = longestSinceRecordMs;
         longestSinceRecordMs = 0;
-        return changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
+        recordedNextOffset = queue.nextOffset();
+        return involvesParking()
+                ? changesWithParking(open, nowMs)
+                : changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
+    }
+
+    private LeasesChanged changesWithParking(Collection<MessageLease> open, long nowMs) {
+        long firstParkedBefore = firstParkedOffset;
+        firstParkedOffset = queue.parked().firstOffset();
+        Set<Long> obsolete = new TreeSet<>(closed);
+        obsolete.addAll(evicted);
+        List<MessageLease> changed = new ArrayList<>();
+        for (MessageLease messageLease : open) {
+            long before = ParkedLeaseState.entryOffset(messageLease.offset(), firstParkedBefore);
+            long after = entryOffset(messageLease.offset());
+            if (messageLease.isPersisted() && before != after) {
+                obsolete.add(before);
+            }
+            if (obsolete.remove(after) || before != after || messageLease.isDirty()) {
+                changed.add(messageLease);
+            }
+        }
+        List<InFlightMessage> entries = changedParkedEntries(obsolete);
+        entries.addAll(toRecords(changed.stream(), nowMs));
+        closed.clear();
+        evicted.clear();
+        isParkedChanged = false;
+        return new LeasesChanged(queueState(queue.trackedEndOffset(), entries), List.copyOf(obsolete));
+    }
+
+    private List<InFlightMessage> changedParkedEntries(Set<Long> obsolete) {
+        Set<InFlightMessage> before = Set.copyOf(parkedEntries);
+        parkedEntries =
+                ParkedLeaseState.entries(queue.nextOffset(), queue.parked().all());
+        before.forEach(entry -> obsolete.add(entry.offset()));
+        parkedEntries.forEach(entry -> obsolete.remove(entry.offset()));
+        List<InFlightMessage> changed = new ArrayList<>(parkedEntries);
+        changed.removeIf(before::contains);
+        return changed;
     }
 
     /**
@@ -164,7 +250,10 @@ final class LeaseJournal {
                 && nowMs - messageLease.popTimeMs() < PROVISIONAL_MS
                 && messageLease.deadlineMs() - messageLease.popTimeMs() <= INVISIBLE_MS_MAX;
         hasProvisional |= isProvisional;
-        return isProvisional ? messageLease.toProvisionalRecord() : messageLease.toRecord();
+        InFlightMessage entry = isProvisional ? messageLease.toProvisionalRecord() : messageLease.toRecord();
+        return entry.offset() < firstParkedOffset
+                ? entry
+                : new InFlightMessage(entryOffset(entry.offset()), entry.attempts(), entry.visibleMs());
     }
 
     private List<InFlightMessage> toRecords(Stream<MessageLease> leases, long nowMs) {

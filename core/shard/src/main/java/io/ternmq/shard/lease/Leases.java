@@ -8,6 +8,8 @@ import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.Settlement;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaims;
@@ -57,6 +59,7 @@ public final class Leases {
     private final InFlightOverflow overflow;
     private final PendingProgress progress;
     private final LeasePolls waits;
+    private final RoutingReader routing;
     private List<QueueLeases> changed = new ArrayList<>();
     private long sweepMs;
 
@@ -77,6 +80,7 @@ public final class Leases {
         this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
+        this.routing = new RoutingReader(log);
         this.deadlines = new Deadlines();
         this.inFlight = new InFlightLimit(inFlightMax);
         this.barriers = new OrderBarriers(this, log.queues(), progress);
@@ -299,9 +303,16 @@ public final class Leases {
      */
     public Command skip(QueueRef queue, long offset, Outcome<MessageProgress> outcome) {
         return StateCommand.write(outcome, d -> {
+            QueueLeases leases = topics.get(queue);
+            if (leases != null && isParked(leases, offset)) {
+                throw new RejectedException(
+                        ErrorCode.ILLEGAL,
+                        "offset: " + offset + " is parked with its ordering key (expected: a delivered message)");
+            }
             MessageProgress before = find(queue, offset);
             if (before.lease != null) {
                 acknowledge(new LeaseHandle(queue, new long[] {offset}, before.lease.sinceMs()), d);
+                progress.requestFlush();
             }
             return before;
         });
@@ -310,7 +321,7 @@ public final class Leases {
     /**
      * A group's leases in one queue, at one moment.
      *
-     * @param nextOffset the first offset never delivered
+     * @param nextOffset lower offsets are acknowledged unless they are open
      * @param open in ascending order
      */
     public record QueueSnapshot(long nextOffset, boolean isOrdered, List<LeaseSnapshot> open) {}
@@ -321,10 +332,10 @@ public final class Leases {
             return leases == null
                     ? new QueueSnapshot(0, false, List.of())
                     : new QueueSnapshot(
-                            leases.nextOffset(),
+                            leases.trackedEndOffset(),
                             leases.chains() != null,
                             leases.open()
-                                    .filter(lease -> lease.offset() < leases.nextOffset())
+                                    .filter(lease -> lease.offset() < leases.trackedEndOffset())
                                     .sorted(Comparator.comparingLong(MessageLease::offset))
                                     .map(MessageLease::view)
                                     .toList());
@@ -532,8 +543,15 @@ public final class Leases {
         QueueLeases leases = topics.get(queue);
         MessageLease lease = leases == null ? null : leases.lease(offset);
         boolean isDelivered = offset < progress.get(queue.group(), queue.topic(), queue.queueId())
-                || (leases != null && offset < leases.nextOffset());
+                || (leases != null && offset < leases.nextOffset() && !isParked(leases, offset));
         return new MessageProgress(isDelivered, lease == null ? null : lease.view());
+    }
+
+    private boolean isParked(QueueLeases queue, long offset) {
+        return offset >= queue.parked().firstOffset()
+                && routing.readKeys(queue.queueNo(), offset, 1) == 1
+                && routing.isKnown(0)
+                && queue.parked().all().stream().anyMatch(key -> key.contains(routing.key(0), offset));
     }
 
     private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {

@@ -68,7 +68,7 @@ final class MessageSelector {
             released.get(0)
                     .queue()
                     .selection()
-                    .chooseAgain(released, batch, search(command.request(), tagHash -> true));
+                    .chooseAgain(released, batch, search(command.request(), tagHash -> true, decision));
         }
         requestCounter = (requestCounter + 1) % RETRIES_FIRST_INTERVAL;
         if (requestCounter == 0) {
@@ -122,7 +122,8 @@ final class MessageSelector {
     private boolean hasDeliverableRetry(LeasePoll.Request request, Decision decision) {
         TopicLeases retries = retries(request, decision);
         return retries != null
-                && hasDeliverable(search(request, tagHash -> true), queues(retries, anyOf(retries, request), decision));
+                && hasDeliverable(
+                        search(request, tagHash -> true, decision), queues(retries, anyOf(retries, request), decision));
     }
 
     private static boolean hasDeliverable(Search search, List<QueueLeases> queues) {
@@ -135,7 +136,7 @@ final class MessageSelector {
         }
         TopicLeases retries = retries(command.request(), decision);
         if (retries != null) {
-            Search search = search(command.request(), tagHash -> true);
+            Search search = search(command.request(), tagHash -> true, decision);
             List<QueueLeases> queues = queues(retries, anyOf(retries, command.request()), decision);
             // For an ordered consumer, the retry topic holds dead letters that an operator has retried.
             if (command.request().ordered()) {
@@ -146,8 +147,8 @@ final class MessageSelector {
         }
     }
 
-    private Search search(LeasePoll.Request request, IntPredicate tagFilter) {
-        return new Search(request.topic(), request.member().lane(), tagFilter, sources, null, 0);
+    private Search search(LeasePoll.Request request, IntPredicate tagFilter, Decision decision) {
+        return new Search(request.topic(), request.member().lane(), tagFilter, sources, null, decision.nowMs());
     }
 
     /** Returns the search in the requested topic. Call after {@link #queues}, which gives a new group its offsets. */
@@ -184,7 +185,7 @@ final class MessageSelector {
             chooseOrdered(batch, search(request, request.tagFilter(), topic, decision), queues);
             return;
         }
-        Search search = search(request, request.tagFilter());
+        Search search = search(request, request.tagFilter(), decision);
         if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
             queues(topic, 0, request, decision).stream()
                     .sorted(Comparator.comparingInt(QueueLeases::queueId).reversed())
@@ -275,6 +276,7 @@ final class MessageSelector {
                 range.deliver(batch.popTimeMs(), deadlineMs, options.holder());
             }
             QueueLeases queue = selected.queue();
+            queue.recordParking(decision);
             QueueLeaseState mark = queue.onDelivered(selected.leases(), batch.popTimeMs(), options.invisibleMs());
             if (mark != null) {
                 decision.append(new HandOutMarked(mark));

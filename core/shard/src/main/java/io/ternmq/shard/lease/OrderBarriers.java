@@ -91,10 +91,11 @@ final class OrderBarriers {
                 continue;
             }
             KeyChains chains = queue == null || queue.nextOffset() < end ? null : queue.chains();
-            if (chains == null || keys.size() > Unfinished.KEYS_MAX) {
+            if (queue == null || chains == null || keys.size() > Unfinished.KEYS_MAX) {
                 return Unfinished.ANY_KEY;
             }
             chains.addKeysBefore(end, keys);
+            queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> keys.add(key.key()));
         }
         return Unfinished.of(keys);
     }

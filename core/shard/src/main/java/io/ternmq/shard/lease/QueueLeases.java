@@ -1,16 +1,20 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.state.LeasedQueue;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ final class QueueLeases implements LeasedQueue {
     private final int queueNo;
     private final InFlightLeases open = new InFlightLeases();
     private final ReadyMessages ready = new ReadyMessages();
+    private final ParkedKeys parked = new ParkedKeys();
     private final AudienceRules audiences;
     private final QueueSelection selection;
     private final LeaseJournal journal;
@@ -50,7 +55,7 @@ final class QueueLeases implements LeasedQueue {
         this.floorOffset = floorOffset;
         this.nextOffset = floorOffset;
         this.audiences = new AudienceRules(topic, queueNo, ready);
-        this.selection = new QueueSelection(this, ready, audiences);
+        this.selection = new QueueSelection(this, ready, audiences, new QueueParking(this, parked));
         this.journal = new LeaseJournal(this, floorOffset);
     }
 
@@ -98,6 +103,10 @@ final class QueueLeases implements LeasedQueue {
                         .count();
     }
 
+    int openCount() {
+        return open.size();
+    }
+
     /** Returns the in-flight messages, unordered. */
     Stream<MessageLease> open() {
         return open.all().stream();
@@ -105,17 +114,20 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
     AcknowledgedOffsets acknowledged() {
+        long firstParked = parked.firstOffset();
         long[] unacknowledged = open.all().stream()
+                .filter(messageLease -> messageLease.offset() < firstParked)
                 .filter(messageLease -> messageLease.state() != MessageLease.State.EXHAUSTED)
                 .mapToLong(MessageLease::offset)
                 .sorted()
                 .toArray();
-        return new AcknowledgedOffsets(nextOffset, unacknowledged);
+        return new AcknowledgedOffsets(trackedEndOffset(), unacknowledged);
     }
 
     /** Treats all messages before the offset as acknowledged, including those in flight. */
     @Override
     public void advanceTo(long offset) {
+        dropParkedBefore(offset);
         open.all().stream()
                 .filter(messageLease -> messageLease.offset() < offset)
                 .toList()
@@ -130,7 +142,12 @@ final class QueueLeases implements LeasedQueue {
         return floorOffset;
     }
 
-    /** Returns the first offset that was never delivered. */
+    /** Returns the offset before which every message is acknowledged or in flight. */
+    long trackedEndOffset() {
+        return Math.min(nextOffset, parked.firstOffset());
+    }
+
+    /** Returns the offset before which every message is acknowledged, in flight or parked. */
     long nextOffset() {
         return nextOffset;
     }
@@ -151,9 +168,11 @@ final class QueueLeases implements LeasedQueue {
      * expire.
      */
     void restore(QueueLeaseState persisted, long lastOffset, long nowMs) {
-        journal.restore(persisted);
-        nextOffset = Math.max(nextOffset, Math.min(persisted.nextOffset(), lastOffset));
-        persisted.open().forEach(message -> reopen(message, true, nowMs));
+        ParkedLeaseState decoded = ParkedLeaseState.of(persisted);
+        journal.restore(persisted, decoded);
+        nextOffset = Math.max(nextOffset, Math.min(decoded.nextOffset(), lastOffset));
+        decoded.parked().forEach(key -> parked.put(key.within(floorOffset, nextOffset)));
+        decoded.open().forEach(message -> reopen(message, true, nowMs));
         long deliveredEnd = Math.min(persisted.markOffset(), lastOffset);
         while (nextOffset < deliveredEnd && hasCapacity()) {
             if (open.get(nextOffset) == null) {
@@ -234,7 +253,7 @@ final class QueueLeases implements LeasedQueue {
     void skipTo(long offset) {
         topic.onProgress(queueId, nextOffset);
         nextOffset = offset;
-        if (open.size() == 0) {
+        if (open.size() == 0 && parked.isEmpty()) {
             floorOffset = offset;
         }
         markDirty();
@@ -294,6 +313,8 @@ final class QueueLeases implements LeasedQueue {
         }
         if (next != null && next.isVisible()) {
             makeReady(next);
+        } else if (next == null && parked.count(messageLease.orderingKey()) > 0) {
+            topic.signal();
         }
     }
 
@@ -436,6 +457,7 @@ final class QueueLeases implements LeasedQueue {
     void sweep(QueueIndex queues, Predicate<String> isTopic) {
         long minOffset = queues.minOffset(queueNo);
         if (floorOffset < minOffset) {
+            dropParkedBefore(minOffset);
             open.all().stream()
                     .filter(messageLease -> messageLease.offset() < minOffset)
                     .toList()
@@ -469,8 +491,61 @@ final class QueueLeases implements LeasedQueue {
                 .forEach(messageLease -> {
                     int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
                     ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
+                    // A restart restores a lease for every offset that may have been delivered, whatever its key.
+                    if (parked.append(messageLease.orderingKey(), messageLease.offset())) {
+                        evict(messageLease);
+                    }
                 });
+        parked.all().forEach(key -> parked.put(key.within(0, nextOffset)));
         return ordered;
+    }
+
+    ParkedKeys parked() {
+        return parked;
+    }
+
+    /** Passes over a new message if its key is parked, and returns whether it is. */
+    boolean parkNew(long offset, long key) {
+        if (!parked.append(key, offset)) {
+            return false;
+        }
+        skipTo(offset + 1);
+        return true;
+    }
+
+    /** Drops the lease of a message that has been parked. */
+    void evict(MessageLease messageLease) {
+        messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines());
+        if (open.remove(messageLease)) {
+            onClosed(1);
+        }
+        journal.evicted(messageLease);
+        audiences.assign(messageLease, Audience.UNREAD);
+        MessageLease unused = Objects.requireNonNull(chains).remove(messageLease);
+    }
+
+    /** Starts tracking a message that was parked, unless an unordered consumer has leased it. */
+    void unpark(long offset, long key) {
+        if (open.get(offset) == null) {
+            MessageLease messageLease = new MessageLease(this, offset);
+            put(messageLease);
+            Objects.requireNonNull(chains).add(messageLease, key);
+            makeReady(messageLease);
+        }
+    }
+
+    void dropParkedBefore(long offset) {
+        if (parked.dropBefore(offset)) {
+            onParkedChanged(floorOffset);
+        }
+    }
+
+    /** Called when messages from the offset on are no longer parked. */
+    void onParkedChanged(long fromOffset) {
+        journal.onParkedChanged();
+        topic.onProgress(queueId, fromOffset);
+        advanceFloor();
+        markDirty();
     }
 
     // ---------------------------------------------------------------- persistence
@@ -492,6 +567,13 @@ final class QueueLeases implements LeasedQueue {
     LeasesChanged toRecord(long nowMs) {
         changed = false;
         return journal.toRecord(open.all(), nowMs);
+    }
+
+    /** Records the lease changes now if a restart could not otherwise tell that a delivery may have happened. */
+    void recordParking(Decision decision) {
+        if (journal.isParkingOutdated() && decision.hasSpace(recordBytes())) {
+            decision.append(journal.toRecord(open.all(), decision.nowMs()));
+        }
     }
 
     /**
@@ -520,7 +602,7 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns whether the state can be rebuilt from the committed offset alone. */
     boolean isIdle() {
-        return !changed && open.size() == 0 && journal.markOffset() <= nextOffset;
+        return !changed && open.size() == 0 && parked.isEmpty() && journal.markOffset() <= nextOffset;
     }
 
     /** Ends all leases without notifying consumers. */
@@ -530,11 +612,12 @@ final class QueueLeases implements LeasedQueue {
         topic.inFlight().closed(all.size());
         open.clear();
         ready.clear();
+        boolean unused = parked.dropBefore(ParkedKeys.NONE);
         audiences.clear();
         chains = null;
     }
 
     private void advanceFloor() {
-        floorOffset = open.firstOffset(floorOffset, nextOffset);
+        floorOffset = open.firstOffset(floorOffset, trackedEndOffset());
     }
 }

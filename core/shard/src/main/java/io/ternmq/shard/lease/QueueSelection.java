@@ -16,8 +16,10 @@ final class QueueSelection {
     private final QueueLeases queue;
     private final ReadyMessages ready;
     private final AudienceRules audiences;
+    private final QueueParking parking;
 
-    QueueSelection(QueueLeases queue, ReadyMessages ready, AudienceRules audiences) {
+    QueueSelection(QueueLeases queue, ReadyMessages ready, AudienceRules audiences, QueueParking parking) {
+        this.parking = parking;
         this.queue = queue;
         this.ready = ready;
         this.audiences = audiences;
@@ -28,6 +30,9 @@ final class QueueSelection {
      * consumers of its canary lane or topic.
      */
     void chooseReady(DeliveryBatch batch, Search search) {
+        if (!parking.refill(search)) {
+            batch.markIncomplete();
+        }
         if (usesLanes() && !audiences.readAll(search.routing())) {
             batch.markIncomplete();
         }
@@ -138,6 +143,7 @@ final class QueueSelection {
     boolean chooseOrdered(DeliveryBatch batch, Search search) {
         KeyChains known = queue.chains();
         KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
+        boolean isRefilled = parking.refill(search);
         boolean isRead = !usesLanes() || audiences.readAll(search.routing());
         int admissions = 0;
         int admissionsMax = ADMISSIONS_MAX + batch.lookAhead() / RoutingReader.COUNT_MAX;
@@ -145,8 +151,9 @@ final class QueueSelection {
             MessageLease first = firstOfItsKey(chains, search);
             if (first == null) {
                 int admitted = admit(batch.lookAhead(), search);
-                if (admitted == 0) {
-                    return isRead;
+                // Selected messages still look undelivered, and must not be parked.
+                if (admitted == 0 && !(batch.isEmpty() && parking.parkIfStalled(search.nowMs()))) {
+                    return isRead && isRefilled;
                 }
                 admissions += admitted;
                 continue;
@@ -277,7 +284,11 @@ final class QueueSelection {
                     : Audience.UNREAD;
             boolean isFilteredOut = (!byLane || audiences.isFor(audience, search))
                     && !search.tagFilter().test(entries.tagHash(i));
-            if (entries.isHole(i) || !routingReader.isKnown(i) || isFilteredOut) {
+            boolean exists = !entries.isHole(i) && routingReader.isKnown(i);
+            if (exists && queue.parkNew(entries.offset(i), routingReader.key(i))) {
+                continue;
+            }
+            if (!exists || isFilteredOut) {
                 queue.skipTo(entries.offset(i) + 1);
             } else if (queue.hasCapacity()) {
                 admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
@@ -306,6 +317,12 @@ final class QueueSelection {
 
     /** Returns whether a message is deliverable to the requester, ignoring tags. */
     boolean hasDeliverable(Search search) {
+        return !parking.refill(search)
+                || hasUnparked(search)
+                || (parking.parkIfStalled(search.nowMs()) && hasUnparked(search));
+    }
+
+    private boolean hasUnparked(Search search) {
         if (!usesLanes()) {
             return (queue.hasCapacity()
                             && queue.nextOffset() < search.queues().maxOffset(queue.queueNo())

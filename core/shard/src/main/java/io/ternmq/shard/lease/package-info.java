@@ -24,7 +24,8 @@
  *
  * <p><b>Order.</b> For ordered consumers, only the first in-flight message of an ordering key may be delivered,
  * together with its direct successors ({@link io.ternmq.shard.lease.KeyChains}). A request gets one key, unless its
- * consumer handles several keys separately.
+ * consumer handles several keys separately. The backlog of a key that fills the in-flight limit waits in the log
+ * ({@link io.ternmq.shard.lease.QueueParking}).
  *
  * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.shard.lease.Audience} says which
  * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane

@@ -36,6 +36,10 @@ final class InFlightMessageMap {
         values.remove(offset);
     }
 
+    boolean contains(long offset) {
+        return values.containsKey(offset);
+    }
+
     int size() {
         return values.size();
     }

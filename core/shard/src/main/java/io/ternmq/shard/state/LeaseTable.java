@@ -7,6 +7,7 @@ import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.LeasesNoted;
 import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
@@ -77,7 +78,7 @@ public final class LeaseTable {
 
     /**
      * Among the queues of the matching groups, returns the state of the queue with the most in-flight messages, or
-     * null if no queue has any.
+     * null if no queue has any. Ignores queues with parked keys, which are consumed in order.
      */
     public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
         QueueLeaseState largest = null;
@@ -88,7 +89,8 @@ public final class LeaseTable {
                     continue;
                 }
                 for (Map.Entry<Queue, Row> queue : group.getValue().entrySet()) {
-                    if (queue.getValue().open.size() > mostCount) {
+                    if (queue.getValue().open.size() > mostCount
+                            && !queue.getValue().open.contains(ParkedLeaseState.HEADER_OFFSET)) {
                         mostCount = queue.getValue().open.size();
                         largest = queue.getValue().toState(group.getKey(), queue.getKey());
                     }

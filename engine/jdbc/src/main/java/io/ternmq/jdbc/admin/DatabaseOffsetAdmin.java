@@ -71,8 +71,8 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 range.begin(),
                 range.end(),
                 lag.claim() == null ? null : lag.oldest(),
-                lag.position().next(),
-                lag.position().unacked(),
+                lag.position().beforeParked().next(),
+                lag.position().beforeParked().unacked(),
                 null);
     }
 
@@ -123,14 +123,20 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
         return lags(group).stream()
                 .flatMap(lag -> lag.partitions().stream())
                 .filter(lag -> lag.range().id() == part)
-                .map(lag -> new Checkpoint(
-                        lag.position().next(),
-                        lag.pending().stream()
-                                .map(one -> new Unacknowledged(
-                                        one.offset(), one.attempts() == 0, one.isReleased() ? one.untilMs() : 0))
-                                .toList()))
+                .map(DatabaseOffsetAdmin::checkpoint)
                 .findFirst()
                 .orElse(new Checkpoint(0, List.of()));
+    }
+
+    private static Checkpoint checkpoint(PartitionLag lag) {
+        long next = lag.position().beforeParked().next();
+        return new Checkpoint(
+                next,
+                lag.pending().stream()
+                        .filter(one -> one.offset() < next)
+                        .map(one -> new Unacknowledged(
+                                one.offset(), one.attempts() == 0, one.isReleased() ? one.untilMs() : 0))
+                        .toList());
     }
 
     static Given given(PartitionLag lag, StoredProgress.Pending pending, long nowMs) {

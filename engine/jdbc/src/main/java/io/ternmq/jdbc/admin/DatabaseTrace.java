@@ -9,6 +9,8 @@ import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.partition.Unfinished;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -117,7 +119,18 @@ final class DatabaseTrace implements TraceRules.Storage {
                 .map(pending -> pending.attempts() == 0
                         ? new TraceRules.Progress(false, null)
                         : new TraceRules.Progress(true, DatabaseOffsetAdmin.given(lag, pending, context.nowMs())))
-                .orElseGet(() -> new TraceRules.Progress(offset < lag.position().next(), null));
+                .orElseGet(
+                        () -> new TraceRules.Progress(offset < lag.position().next() && !isParked(lag, offset), null));
+    }
+
+    private boolean isParked(PartitionLag lag, long offset) {
+        List<ParkedKey> parked = lag.position().parked();
+        return !parked.isEmpty()
+                && context.rows()
+                        .entry(lag.range(), offset)
+                        .map(entry -> Unfinished.hash(entry.row().orderingGroup()))
+                        .filter(key -> parked.stream().anyMatch(each -> each.contains(key, offset)))
+                        .isPresent();
     }
 
     /** A message that an offset-based consumer sent back stays in {@code tern_waiting} until it is due. */

@@ -45,7 +45,8 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
         }
 
         long undelivered() {
-            return Math.max(0, range.end() - Math.max(position().next(), range.begin()));
+            GroupPosition position = position();
+            return new GroupPosition(position.next(), List.of(), position.parked()).lag(range.begin(), range.end());
         }
 
         List<StoredProgress.Pending> pending() {

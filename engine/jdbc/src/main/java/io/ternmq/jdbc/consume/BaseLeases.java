@@ -96,8 +96,12 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         boolean mayFree;
         synchronized (topic) {
-            // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
-            mayFree = lateAck.untilMs() != LateAcks.ACKED || handle.cursor().isFull() || topic.hasOrderedReceive();
+            // An ack unblocks other messages only if the window was full, keys are parked or an ordered receive is
+            // pending.
+            mayFree = lateAck.untilMs() != LateAcks.ACKED
+                    || handle.cursor().isFull()
+                    || handle.cursor().hasParked()
+                    || topic.hasOrderedReceive();
             if (topic.owns(handle.cursor())) {
                 UnackedMessage message = handle.cursor().held(handle.pos(), handle.lease());
                 if (message == null) {

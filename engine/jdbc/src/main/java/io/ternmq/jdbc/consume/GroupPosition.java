@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.protocol.partition.ParkedKey;
 import java.util.List;
 
 /**
@@ -8,10 +9,11 @@ import java.util.List;
  *
  * @param next the first offset that was not delivered
  * @param unacked the offsets below {@code next} whose messages are in flight or wait for a retry, in ascending order
+ * @param parked further unacknowledged messages below {@code next}
  */
-public record GroupPosition(long next, List<Long> unacked) {
+public record GroupPosition(long next, List<Long> unacked, List<ParkedKey> parked) {
 
-    public static final GroupPosition START = new GroupPosition(0, List.of());
+    public static final GroupPosition START = new GroupPosition(0, List.of(), List.of());
 
     public GroupPosition {
         unacked = List.copyOf(unacked);
@@ -28,7 +30,10 @@ public record GroupPosition(long next, List<Long> unacked) {
         return Math.max(0, end - Math.max(next, begin))
                 + unacked.stream()
                         .filter(offset -> offset >= begin && offset < end)
-                        .count();
+                        .count()
+                + parked.stream()
+                        .mapToLong(key -> key.within(begin, end).count())
+                        .sum();
     }
 
     /**
@@ -38,6 +43,21 @@ public record GroupPosition(long next, List<Long> unacked) {
      * @return its offset
      */
     public long oldest(long begin) {
-        return unacked.stream().filter(offset -> offset >= begin).findFirst().orElse(Math.max(next, begin));
+        return parked.stream()
+                .filter(key -> key.endOffset() > begin)
+                .mapToLong(key -> Math.max(begin, key.fromOffset()))
+                .reduce(
+                        unacked.stream()
+                                .filter(offset -> offset >= begin)
+                                .findFirst()
+                                .orElse(Math.max(next, begin)),
+                        Math::min);
+    }
+
+    /** Returns the position before the first parked message, which counts all later messages as undelivered. */
+    public GroupPosition beforeParked() {
+        long end = parked.stream().mapToLong(ParkedKey::fromOffset).reduce(next, Math::min);
+        return new GroupPosition(
+                end, unacked.stream().filter(offset -> offset < end).toList(), List.of());
     }
 }

@@ -445,6 +445,7 @@ final class GroupTopic {
             int left = receive.request().countMax() - messages.size();
             JdbcPartition part = each.part();
             each.cursor.dropBefore(part.begin(), nowMs);
+            long nextBefore = each.cursor.next();
             KeySelection keys =
                     receive.ordered() ? new KeySelection(receive.request().perKeyMax()) : null;
             for (PartitionCursor.Delivery delivery :
@@ -465,6 +466,13 @@ final class GroupTopic {
                         : LeaseExpiry.NONE;
                 messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), handle, expiry));
             }
+            if (receive.ordered() && left == receive.request().countMax() - messages.size()) {
+                lookPastBlockedKeys(each, nextBefore, nowMs);
+            }
+            if (each.cursor.hasParked()) {
+                lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, true));
+                lookups.refill(each);
+            }
             if (each.cursor.takeRoutingRequest()) {
                 lanes.onChange(true);
             }
@@ -484,6 +492,20 @@ final class GroupTopic {
             lastReceiveMs = nowMs;
         }
         return messages;
+    }
+
+    /** Called when a partition has nothing for an ordered receive. */
+    private void lookPastBlockedKeys(OwnedPartition partition, long nextBefore, long nowMs) {
+        PartitionCursor cursor = partition.cursor;
+        if (cursor.next() > nextBefore) {
+            context.tail().wake(); // prefetched rows were used up, and no new receive asks for more
+        }
+        if (nowMs >= cursor.stallDeadlineMs()
+                && (cursor.isFull() || !partition.hasMemory())
+                && cursor.parkIfStalled(nowMs)) {
+            context.tail().wake();
+            context.time().later(Duration.ZERO, this::serve);
+        }
     }
 
     private void applyGate() {
@@ -508,6 +530,9 @@ final class GroupTopic {
                 context.checkpointRequest().run();
             }
             lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, ordered));
+            if (each.cursor.stallDeadlineMs() > nowMs) {
+                nextMs = Math.min(nextMs, each.cursor.stallDeadlineMs());
+            }
             long dueMs = each.cursor.nextDueMs(nowMs);
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
@@ -538,6 +563,7 @@ final class GroupTopic {
             if (lanes.hasOpenLanes() && context.time().holdsLease()) {
                 cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
                 lookups.start(each, cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
+                lookups.refill(each);
                 if (cursor.isAtLimit()) {
                     context.checkpointRequest().run();
                 }

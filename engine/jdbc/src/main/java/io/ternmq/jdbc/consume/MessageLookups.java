@@ -4,6 +4,7 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogValidator;
 import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.protocol.partition.ParkedKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -35,23 +36,62 @@ final class MessageLookups {
     /** Starts a lookup, unless the partition has one running. */
     void start(OwnedPartition partition, List<UnackedMessage> missing) {
         PartitionCursor cursor = partition.cursor;
-        if (missing.isEmpty() || !running.add(cursor)) {
+        if (missing.isEmpty() || running.contains(cursor)) {
             return;
         }
         List<Long> positions = missing.stream().map(message -> message.pos).toList();
+        run(partition, (connection, part) -> {
+            Map<Long, @Nullable MessageRow> rows = new HashMap<>();
+            for (long pos : positions) {
+                rows.put(pos, context.log().one(connection, part, pos));
+            }
+            var lateAcks = context.lateAcks().find(connection, topic.group().id(), part.id(), positions);
+            return () -> positions.forEach(pos -> lookedUp(cursor, pos, rows.get(pos), lateAcks.get(pos)));
+        });
+    }
+
+    /** Reads the next messages of a parked key that needs them, unless the partition has a lookup running. */
+    void refill(OwnedPartition partition) {
+        PartitionCursor cursor = partition.cursor;
+        long from = running.contains(cursor) ? ParkedKeys.NONE : cursor.refillOffset();
+        if (from == ParkedKeys.NONE) {
+            return;
+        }
+        run(partition, (connection, part) -> {
+            List<MessageRow> rows =
+                    context.log().read(connection, new FetchRange(part, from, OwnedPartition.READ_COUNT));
+            return () -> {
+                cursor.refill(from, rows, partition.hasMemory());
+                topic.lanes().onChange(cursor.takeRoutingRequest());
+            };
+        });
+    }
+
+    private interface Lookup {
+        /** Returns the action that applies what was read, under the lock. */
+        Runnable read(Connection connection, JdbcPartition part) throws SQLException;
+    }
+
+    private void run(OwnedPartition partition, Lookup lookup) {
+        running.add(partition.cursor);
         FetchRange confirmation = partition.confirmation();
         CompletableFuture<Boolean> unused = context.reading()
-                .submit(
-                        "looking up messages of '" + topic.topic() + "'",
-                        connection -> find(connection, confirmation, positions))
-                .handle((found, failure) -> {
+                .<Runnable>submit("looking up messages of '" + topic.topic() + "'", connection -> {
+                    Runnable action = lookup.read(connection, confirmation.part());
+                    // Last, so that it also detects a failover between the lookup's statements.
+                    Long divergedAt = validator
+                            .divergences(connection, List.of(confirmation))
+                            .get(confirmation.part().id());
+                    return divergedAt == null ? action : () -> partition.onDiverged(divergedAt);
+                })
+                .handle((action, failure) -> {
                     synchronized (topic) {
-                        running.remove(cursor);
-                        if (found != null) {
-                            apply(partition, positions, found);
+                        running.remove(partition.cursor);
+                        if (action != null) {
+                            action.run();
                         }
                     }
-                    if (found != null) {
+                    if (action != null) {
                         topic.serve();
                     } else {
                         LOG.warn("Failed to look up messages of '{}', retrying", topic.topic(), failure);
@@ -59,34 +99,6 @@ final class MessageLookups {
                     }
                     return true;
                 });
-    }
-
-    /** @param divergedAt not null if the database has lost messages, so that the rows may be other messages */
-    private record Found(
-            Map<Long, @Nullable MessageRow> rows,
-            Map<Long, LateAcks.LateAck> lateAcks,
-            @Nullable Long divergedAt) {}
-
-    private Found find(Connection connection, FetchRange confirmation, List<Long> positions) throws SQLException {
-        JdbcPartition part = confirmation.part();
-        Map<Long, @Nullable MessageRow> rows = new HashMap<>();
-        for (long pos : positions) {
-            rows.put(pos, context.log().one(connection, part, pos));
-        }
-        var lateAcks = context.lateAcks().find(connection, topic.group().id(), part.id(), positions);
-        // Last, so that it also detects a failover between the statements above.
-        Long divergedAt =
-                validator.divergences(connection, List.of(confirmation)).get(part.id());
-        return new Found(rows, lateAcks, divergedAt);
-    }
-
-    private void apply(OwnedPartition partition, List<Long> positions, Found found) {
-        if (found.divergedAt() != null) {
-            partition.onDiverged(found.divergedAt());
-            return;
-        }
-        positions.forEach(pos -> lookedUp(
-                partition.cursor, pos, found.rows().get(pos), found.lateAcks().get(pos)));
     }
 
     private void lookedUp(

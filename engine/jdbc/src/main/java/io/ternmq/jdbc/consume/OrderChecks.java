@@ -185,6 +185,13 @@ final class OrderChecks {
                     < fence.end(part.partition().id())) {
                 return Unfinished.ANY_KEY;
             }
+            if (text != null) {
+                text.parked().stream()
+                        .filter(key -> !key.within(
+                                        part.begin(), fence.end(part.partition().id()))
+                                .isEmpty())
+                        .forEach(key -> found.add(key.key()));
+            }
             for (long offset : unacked(fence, part, progress)) {
                 Long key = keys.get(new Address(part.id(), offset));
                 if (key == null) {

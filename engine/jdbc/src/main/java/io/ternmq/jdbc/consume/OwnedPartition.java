@@ -97,11 +97,14 @@ final class OwnedPartition implements LogPoller.Subscriber {
         }
     }
 
+    boolean hasMemory() {
+        return context.tail().limit().allows(topic::heldBytes);
+    }
+
     /** Returns -1 if nothing more should be prefetched. */
     private long fetchOffset() {
         boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && cursor.prefetchedBytes() > 0;
-        boolean isAllowed = context.tail().limit().allows(topic::heldBytes);
-        return !isDelivering() || isEnough || !isAllowed ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        return !isDelivering() || isEnough || !hasMemory() ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
     /** Returns whether the log may hold unfetched messages that were stored before the given receive began. */

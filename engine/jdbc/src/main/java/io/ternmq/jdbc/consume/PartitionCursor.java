@@ -3,13 +3,13 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.partition.OrderGate;
+import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.protocol.partition.Unfinished;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   … acked ┃ unacked window: in flight, awaiting retry, acked out of order ┃ prefetched ┃ in the log …
  *           committed                                                       next         limit
  * </pre>
- * The delivery limit is checkpointed; nothing at or beyond it is delivered.
+ * The delivery limit is checkpointed; nothing at or beyond it is delivered. The backlog of an ordering key that
+ * fills the window waits in the log ({@link ParkedKeys}).
  */
 final class PartitionCursor {
 
@@ -51,6 +52,8 @@ final class PartitionCursor {
     private final int part;
     private final long epoch;
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
+    private final ParkedKeys parked = new ParkedKeys();
+    private final WindowParking parking = new WindowParking(unacked, parked);
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
     private final Deque<Long> deadLettered = new ArrayDeque<>(0);
     private long prefetchedBytes;
@@ -72,12 +75,13 @@ final class PartitionCursor {
 
     private boolean isChanged;
 
+    private boolean isOrdered;
     private boolean needsRouting;
     private boolean mayHoldUnfiltered;
     private OrderGate gate = OrderGate.OPEN;
     private int number;
 
-    record PendingCheckpoint(PartitionCursor cursor, ClaimCheckpoint checkpoint, long next) {}
+    record PendingCheckpoint(PartitionCursor cursor, ClaimCheckpoint checkpoint, long next, long limit) {}
 
     /**
      * A delivered message.
@@ -100,8 +104,12 @@ final class PartitionCursor {
         this.part = claim.part();
         this.epoch = claim.epoch();
         UnackedText text = UnackedText.read(claim.unacked(), claim.committed());
+        UnackedText.Order order = text.order();
+        this.isOrdered = order != null;
+        long storedLimit = order == null ? claim.limit() : order.limit();
+        text.parked().forEach(key -> parked.put(key.within(begin, end)));
         // After a failover that lost commits, the stored offset may be beyond the end.
-        this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(claim.limit(), end)), end));
+        this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(storedLimit, end)), end));
         for (UnackedMessage each : text.open()) {
             add(each, begin, end);
         }
@@ -125,7 +133,7 @@ final class PartitionCursor {
     }
 
     private void updateCommitted() {
-        committed = unacked.isEmpty() ? next : unacked.firstKey();
+        committed = Math.min(unacked.isEmpty() ? next : unacked.firstKey(), parked.firstOffset());
     }
 
     int part() {
@@ -192,6 +200,7 @@ final class PartitionCursor {
         if (committed >= begin) {
             return;
         }
+        isChanged |= parked.dropBefore(begin);
         isChanged |= unacked.headMap(begin)
                 .values()
                 .removeIf(each -> each.route == UnackedMessage.Route.BASE && (each.isReleased || each.dueMs <= nowMs));
@@ -233,6 +242,7 @@ final class PartitionCursor {
         if (mayHoldUnfiltered && dueMs <= nowMs) {
             dropUnwanted(nowMs, wanted);
         }
+        isOrdered = keys != null;
         return keys != null
                 ? receiveOrdered(countMax, nowMs, invisibleMs, wanted, keys)
                 : receiveUnordered(countMax, nowMs, invisibleMs, wanted);
@@ -323,12 +333,15 @@ final class PartitionCursor {
         return deliveries;
     }
 
-    /** Consumes the next prefetched row; returns null if it is filtered out. */
+    /** Consumes the next prefetched row; returns null if it is filtered out or parked. */
     private @Nullable UnackedMessage advance(Predicate<MessageRow> wanted) {
         MessageRow row = prefetched.remove();
         prefetchedBytes -= row.heapBytes();
         next = row.pos() + 1;
         isChanged = true;
+        if (!parked.isEmpty() && parked.append(Unfinished.hash(row.orderingGroup()), row.pos())) {
+            return null;
+        }
         // a message of a canary lane is filtered later, because the lane has its own filter
         if (row.lane().isEmpty() && !wanted.test(row)) {
             return null;
@@ -342,10 +355,56 @@ final class PartitionCursor {
     void load(UnackedMessage message, MessageRow row) {
         boolean isFirstLoad = message.orderingGroup == null;
         message.load(row);
+        // A new owner tracks every offset that may have been delivered, whatever its key.
+        if (isFirstLoad && message.isForeign && parked.append(message.key, message.pos)) {
+            unacked.remove(message.pos);
+            isChanged = true;
+            return;
+        }
         if (isFirstLoad && (!message.lane.isEmpty() || (message.isForeign && message.attempts == 0))) {
             markUnfiltered(message);
         }
         needsRouting |= message.route != UnackedMessage.Route.BASE;
+    }
+
+    /**
+     * Parks the keys that stall the partition, and returns whether there were any. Call when an ordered receive gets
+     * nothing and the window may not grow, and again at {@link #stallDeadlineMs}.
+     */
+    boolean parkIfStalled(long nowMs) {
+        boolean hasParked = parked.isStalled(nowMs, next, unacked.size()) && parking.park();
+        isChanged |= hasParked;
+        return hasParked;
+    }
+
+    long stallDeadlineMs() {
+        return parked.stallDeadlineMs();
+    }
+
+    boolean hasParked() {
+        return !parked.isEmpty();
+    }
+
+    /** Returns the offset of the rows that {@link #refill} needs, or {@link ParkedKeys#NONE}. */
+    long refillOffset() {
+        return parking.refillOffset();
+    }
+
+    /**
+     * Moves parked messages back into the window. A key without any there gets one even if the window may not grow.
+     *
+     * @param rows consecutive, from the offset on; empty if its row was deleted
+     */
+    void refill(long from, List<MessageRow> rows, boolean hasMemory) {
+        for (MessageRow row : parking.unpark(from, rows, hasMemory ? UNACKED_MAX - unacked.size() : 0)) {
+            UnackedMessage message = new UnackedMessage(row.pos(), 0, 0);
+            load(message, row);
+            markUnfiltered(message);
+            unacked.put(message.pos, message);
+            dueMs = 0;
+        }
+        isChanged = true;
+        updateCommitted();
     }
 
     private void markUnfiltered(UnackedMessage message) {
@@ -374,9 +433,11 @@ final class PartitionCursor {
                 .count();
         while (routed < routedMax && canAdvance()) {
             dueMs = 0;
-            UnackedMessage fresh = Objects.requireNonNull(advance(row -> true));
-            markUnfiltered(fresh);
-            routed += fresh.lane.isEmpty() ? 0 : 1;
+            UnackedMessage fresh = advance(row -> true);
+            if (fresh != null) {
+                markUnfiltered(fresh);
+                routed += fresh.lane.isEmpty() ? 0 : 1;
+            }
         }
     }
 
@@ -584,12 +645,15 @@ final class PartitionCursor {
     }
 
     private PendingCheckpoint checkpoint(long newLimit) {
-        String text = UnackedText.write(next, hiddenMs, unacked.values());
-        return new PendingCheckpoint(this, new ClaimCheckpoint(group, part, epoch, committed, newLimit, text), next);
+        boolean hasOrder = hasParked() || (isOrdered && !unacked.isEmpty());
+        var text = new UnackedText(
+                next, hiddenMs, window(), hasOrder ? new UnackedText.Order(newLimit, parked.all()) : null);
+        var claim = new ClaimCheckpoint(group, part, epoch, committed, text.mark(newLimit), text.write());
+        return new PendingCheckpoint(this, claim, next, newLimit);
     }
 
     void onCheckpointed(PendingCheckpoint pending) {
-        limit = Math.max(limit, pending.checkpoint().limit());
+        limit = Math.max(limit, pending.limit());
         checkpointedNext = pending.next();
         if (unacked.isEmpty() && limit == next && prefetched.isEmpty()) {
             hiddenMs = 0;

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.protocol.partition.ParkedKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -12,8 +13,10 @@ import java.util.List;
  *
  * @param next the first offset that was not delivered
  * @param pending the unacknowledged messages below {@code next}, in ascending order
+ * @param parked further unacknowledged messages below {@code next}
+ * @param isOrdered whether the pending messages are consumed in order
  */
-public record StoredProgress(long next, List<Pending> pending) {
+public record StoredProgress(long next, List<Pending> pending, List<ParkedKey> parked, boolean isOrdered) {
     /**
      * An unacknowledged message.
      *
@@ -33,11 +36,13 @@ public record StoredProgress(long next, List<Pending> pending) {
                 text.next(),
                 text.open().stream()
                         .map(each -> new Pending(each.pos, each.attempts, each.dueMs, each.isReleased))
-                        .toList());
+                        .toList(),
+                text.parked(),
+                text.order() != null);
     }
 
     public GroupPosition position() {
-        return new GroupPosition(next, pending.stream().map(Pending::offset).toList());
+        return new GroupPosition(next, pending.stream().map(Pending::offset).toList(), parked);
     }
 
     /**
@@ -67,6 +72,10 @@ public record StoredProgress(long next, List<Pending> pending) {
                 text.open().stream().filter(each -> each.pos != offset).toList();
         long next = Math.max(begin, text.next());
         if (left.size() == text.open().size()) {
+            if (!text.parked().isEmpty()) { // the range of a parked key cannot have a gap
+                throw new InvalidRequestException("offset: " + offset
+                        + " (expected: that of a delivered, unacknowledged message, since ordering keys are parked)");
+            }
             if (offset != next) {
                 throw new InvalidRequestException("offset: " + offset + " (expected: " + next
                         + ", the group's next offset, or that of an unacknowledged message)");
@@ -75,9 +84,9 @@ public record StoredProgress(long next, List<Pending> pending) {
         }
         String update = "UPDATE tern_claim SET done = ?, mark = ?, open = ?, epoch = epoch + 1" + key
                 + " AND epoch = ? AND open = ?";
-        long done = left.isEmpty() ? next : left.get(0).pos;
-        String open = UnackedText.write(next, text.hiddenMs(), left);
-        if (dialect.update(connection, update, done, Math.max(stored.mark(), next), open, stored.epoch(), stored.open())
+        UnackedText after = new UnackedText(next, text.hiddenMs(), left, text.order());
+        long mark = after.mark(Math.max(stored.mark(), next));
+        if (dialect.update(connection, update, after.committed(), mark, after.write(), stored.epoch(), stored.open())
                 == 0) {
             throw changed();
         }

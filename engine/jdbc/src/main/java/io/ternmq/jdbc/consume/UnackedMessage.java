@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.partition.Unfinished;
 import org.jspecify.annotations.Nullable;
 
 /** An unacknowledged message, either in flight or awaiting delivery. Owned by its {@link PartitionCursor}. */
@@ -44,6 +45,9 @@ final class UnackedMessage {
      */
     @Nullable
     String orderingGroup;
+
+    /** The hash of {@link #orderingGroup}, once that is known. */
+    long key;
 
     /** The canary lane that the message was sent in. Empty if there is none, or if the message is not loaded yet. */
     String lane = "";
@@ -93,6 +97,7 @@ final class UnackedMessage {
     void load(MessageRow loaded) {
         if (orderingGroup == null) {
             orderingGroup = loaded.orderingGroup();
+            key = Unfinished.hash(orderingGroup);
             lane = loaded.lane();
             route = lane.isEmpty() ? Route.BASE : Route.UNDECIDED;
         }

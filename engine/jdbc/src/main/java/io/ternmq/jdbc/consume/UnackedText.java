@@ -1,7 +1,7 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.protocol.partition.ParkedKey;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +18,28 @@ import org.jspecify.annotations.Nullable;
  *   └ first undelivered offset at the checkpoint
  * </pre>
  *
+ * <p>Ordered consumers add entries whose number of messages is not positive, which a version without parking ignores.
+ * While keys are parked, the text begins with the first parked offset. Such a version redelivers from there, so it
+ * loses nothing.
+ * <pre>
+ *   5000+-3@1766495000000*1          three messages at or after the first parked offset
+ *   NEXT+0@LIMIT*0                   the actual next offset and delivery limit
+ *   FROM+0@HASH*0 END+0@COUNT*0      after that, for each parked key
+ * </pre>
+ *
  * @param next the first undelivered offset
  * @param hiddenMs how long messages that may have been delivered after the checkpoint stay invisible
  * @param open the messages, without their rows
+ * @param order null unless the messages are consumed in order
  */
-record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
+record UnackedText(
+        long next,
+        long hiddenMs,
+        List<UnackedMessage> open,
+        @Nullable Order order) {
+
+    /** @param limit the delivery limit */
+    record Order(long limit, List<ParkedKey> parked) {}
 
     /**
      * Consecutive messages share an entry if their due times differ by less than this. The entry stores the latest of
@@ -30,14 +47,34 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
      */
     private static final long TOGETHER_MS = 1_000;
 
-    static String write(long next, long hiddenMs, Collection<UnackedMessage> open) {
-        StringBuilder text = new StringBuilder().append(next).append('/').append(hiddenMs);
+    List<ParkedKey> parked() {
+        return order == null ? List.of() : order.parked;
+    }
+
+    /** Returns the offset before which every message is acknowledged or open. */
+    private long trackedEnd() {
+        return parked().stream().mapToLong(ParkedKey::fromOffset).reduce(next, Math::min);
+    }
+
+    long committed() {
+        return open.isEmpty() ? trackedEnd() : Math.min(open.get(0).pos, trackedEnd());
+    }
+
+    /** Returns the delivery limit for the claim row. A version without parking loads every message below it. */
+    long mark(long limit) {
+        return parked().isEmpty() ? limit : Math.min(limit, trackedEnd() + PartitionCursor.UNACKED_MAX);
+    }
+
+    String write() {
+        long trackedEnd = trackedEnd();
+        StringBuilder text = new StringBuilder().append(trackedEnd).append('/').append(hiddenMs);
         UnackedMessage first = null;
         long dueMs = 0;
         int count = 0;
         for (UnackedMessage each : open) {
             boolean isSame = first != null
                     && each.pos == first.pos + count
+                    && each.pos != trackedEnd
                     && each.attempts == first.attempts
                     && each.isReleased == first.isReleased
                     && each.dueMs >= first.dueMs
@@ -46,22 +83,34 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
                 count++;
                 dueMs = Math.max(dueMs, each.dueMs);
             } else {
-                append(text, first, count, dueMs);
+                append(text, first, count, dueMs, trackedEnd);
                 first = each;
                 count = 1;
                 dueMs = each.dueMs;
             }
         }
-        append(text, first, count, dueMs);
+        append(text, first, count, dueMs, trackedEnd);
+        if (order != null) {
+            appendPair(text, next, order.limit);
+            for (ParkedKey each : order.parked) {
+                appendPair(text, each.fromOffset(), each.key());
+                appendPair(text, each.endOffset(), each.count());
+            }
+        }
         return text.toString();
     }
 
-    private static void append(StringBuilder text, @Nullable UnackedMessage first, int count, long dueMs) {
+    private static void appendPair(StringBuilder text, long first, long second) {
+        text.append(' ').append(first).append("+0@").append(second).append("*0");
+    }
+
+    private static void append(
+            StringBuilder text, @Nullable UnackedMessage first, int count, long dueMs, long trackedEnd) {
         if (first != null) {
             text.append(' ')
                     .append(first.pos)
                     .append('+')
-                    .append(count)
+                    .append(first.pos < trackedEnd ? count : -count)
                     .append('@')
                     .append(dueMs);
             text.append(first.isReleased ? "*0" : "*").append(first.attempts);
@@ -71,11 +120,12 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
     /** @param done the committed offset; if the text is empty, no message at or after this offset was delivered */
     static UnackedText read(String text, long done) {
         if (text.isEmpty()) {
-            return new UnackedText(done, 0, List.of());
+            return new UnackedText(done, 0, List.of(), null);
         }
         String[] entries = text.split(" ", -1);
         int slash = entries[0].indexOf('/');
         List<UnackedMessage> open = new ArrayList<>();
+        List<Long> values = new ArrayList<>();
         for (int i = 1; i < entries.length; i++) {
             String entry = entries[i];
             int plus = entry.indexOf('+');
@@ -85,13 +135,27 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
             int count = Integer.parseInt(entry.substring(plus + 1, at));
             long dueMs = Long.parseLong(entry.substring(at + 1, star));
             int attempts = Integer.parseInt(entry.substring(star + 1));
-            for (int n = 0; n < count; n++) {
+            if (count == 0) {
+                values.add(pos);
+                values.add(dueMs);
+            }
+            for (int n = 0; n < Math.abs(count); n++) {
                 UnackedMessage message = new UnackedMessage(pos + n, attempts, dueMs);
                 message.isReleased = entry.charAt(star + 1) == '0' && entry.length() > star + 2;
                 open.add(message);
             }
         }
-        return new UnackedText(
-                Long.parseLong(entries[0].substring(0, slash)), Long.parseLong(entries[0].substring(slash + 1)), open);
+        long hiddenMs = Long.parseLong(entries[0].substring(slash + 1));
+        return values.isEmpty()
+                ? new UnackedText(Long.parseLong(entries[0].substring(0, slash)), hiddenMs, open, null)
+                : new UnackedText(values.get(0), hiddenMs, open, order(values));
+    }
+
+    private static Order order(List<Long> values) {
+        List<ParkedKey> parked = new ArrayList<>();
+        for (int i = 2; i < values.size(); i += 4) {
+            parked.add(new ParkedKey(values.get(i + 1), values.get(i), values.get(i + 2), values.get(i + 3)));
+        }
+        return new Order(values.get(1), parked);
     }
 }

@@ -19,12 +19,13 @@ class UnackedTextTest {
             open.add(new UnackedMessage(pos, 1, 5_000 + pos));
         }
         open.add(new UnackedMessage(1_196, 4, 9_000));
-        assertThat(UnackedText.write(1_200, 60_000, open)).isEqualTo("1200/60000 1188+3@6190*1 1196+1@9000*4");
+        assertThat(new UnackedText(1_200, 60_000, open, null).write())
+                .isEqualTo("1200/60000 1188+3@6190*1 1196+1@9000*4");
     }
 
     @Test
     void emptyTextMeansAllEarlierOffsetsAreAcknowledged() {
-        assertThat(UnackedText.read("", 7)).isEqualTo(new UnackedText(7, 0, List.of()));
+        assertThat(UnackedText.read("", 7)).isEqualTo(new UnackedText(7, 0, List.of(), null));
     }
 
     @Property(tries = 200, seed = "1")
@@ -35,7 +36,7 @@ class UnackedTextTest {
             pos += 1 + seed % 3 / 2;
             open.add(new UnackedMessage(pos, seed % 4, seed));
         }
-        UnackedText read = UnackedText.read(UnackedText.write(pos + 1, 60_000, open), 0);
+        UnackedText read = UnackedText.read(new UnackedText(pos + 1, 60_000, open, null).write(), 0);
         assertThat(read.next()).isEqualTo(pos + 1);
         assertThat(read.open()).hasSameSizeAs(open);
         for (int i = 0; i < open.size(); i++) {

@@ -1,0 +1,132 @@
+package io.ternmq.jdbc.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.partition.ParkedKeys;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class WindowParkingTest {
+    private final List<String> log = new ArrayList<>();
+    private final Map<String, BitSet> unhandled = new HashMap<>();
+    private long nowMs = 1_000_000;
+    private ClaimCheckpoint stored = new ClaimCheckpoint(1, 1, 1, 0, 0, "");
+    private PartitionCursor cursor = new PartitionCursor(stored, 0, 0, nowMs);
+
+    @Test
+    void anotherKeyIsDeliveredFromBehindAMillionMessages() {
+        send("hot", 1_000_000);
+        send("other", 1);
+
+        drain("other"::equals);
+
+        assertThat(cursor.window()).hasSizeLessThan(100);
+        assertThat(stored.unacked()).hasSizeLessThan(200);
+        assertThat(stored.limit()).isLessThan(2 * PartitionCursor.UNACKED_MAX);
+        assertThat(StoredProgress.of(stored.committed(), stored.unacked())
+                        .position()
+                        .lag(0, log.size()))
+                .isEqualTo(1_000_000);
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("ternmq.seeds", 4));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newOwnersOfEitherVersionNeitherLoseNorReorderParkedMessages(int seed) {
+        Random random = new Random(seed);
+        for (int step = 0; step < 600; step++) {
+            String slow = "hot" + step / 200;
+            send(random.nextBoolean() ? slow : "hot" + random.nextInt(3), random.nextInt(150));
+            send("key" + random.nextInt(50), 1);
+            step(key -> !key.equals(slow));
+            if (random.nextInt(3) == 0) {
+                checkpoint();
+            }
+            if (random.nextInt(40) == 0) {
+                cursor = new PartitionCursor(
+                        random.nextInt(4) == 0 ? withoutParking(stored) : stored, 0, log.size(), nowMs);
+            }
+        }
+        drain(key -> !key.equals("hot2"));
+        drain(key -> true);
+    }
+
+    /** Returns what a version without parking reads. */
+    private static ClaimCheckpoint withoutParking(ClaimCheckpoint claim) {
+        return new ClaimCheckpoint(
+                1, 1, 1, claim.committed(), claim.limit(), claim.unacked().replaceAll(" \\d+\\+[-0]\\S+", ""));
+    }
+
+    private void send(String key, int count) {
+        unhandled.computeIfAbsent(key, any -> new BitSet()).set(log.size(), log.size() + count);
+        IntStream.range(0, count).forEach(i -> log.add(key));
+    }
+
+    private void drain(Predicate<String> keys) {
+        for (int steps = 0;
+                unhandled.keySet().stream()
+                        .anyMatch(keys.and(key -> !unhandled.get(key).isEmpty()));
+                steps++) {
+            assertThat(steps).isLessThan(10_000);
+            step(keys);
+            checkpoint();
+        }
+    }
+
+    private void step(Predicate<String> succeeds) {
+        nowMs += 200;
+        long from = cursor.prefetchOffset(512);
+        if (from >= 0 && from < log.size()) {
+            cursor.read(from, rows(from, 256));
+        }
+        for (UnackedMessage each : cursor.missing(nowMs, Integer.MAX_VALUE, true)) {
+            cursor.load(each, rows(each.pos, 1).get(0));
+            each.isForeign &= each.dueMs > nowMs;
+        }
+        long refillOffset = cursor.refillOffset();
+        if (refillOffset != ParkedKeys.NONE) {
+            cursor.refill(refillOffset, rows(refillOffset, 256), true);
+        }
+        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, 1_000, row -> true, new KeySelection(64))) {
+            if (succeeds.test(each.row().orderingGroup())) {
+                BitSet offsets = unhandled.get(each.row().orderingGroup());
+                int offset = (int) each.row().pos();
+                assertThat(offsets.previousSetBit(offset - 1)).isNegative();
+                offsets.clear(offset);
+                cursor.ack(offset);
+            }
+        }
+        boolean unused = cursor.isFull() && cursor.parkIfStalled(nowMs);
+    }
+
+    private void checkpoint() {
+        PartitionCursor.PendingCheckpoint pending = cursor.nextCheckpoint(nowMs, 500);
+        if (pending != null) {
+            cursor.onCheckpointed(pending);
+            stored = pending.checkpoint();
+        }
+    }
+
+    private List<MessageRow> rows(long from, int countMax) {
+        return LongStream.range(from, Math.min(log.size(), from + countMax))
+                .mapToObj(pos -> new MessageRow(
+                        pos, "id", 0, 0, Map.of(PropertyNames.SHARDING_KEY, log.get((int) pos)), new byte[0]))
+                .toList();
+    }
+}
