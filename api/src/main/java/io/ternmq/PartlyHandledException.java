@@ -5,10 +5,13 @@ import java.util.Optional;
 
 /**
  * Thrown by a {@link BatchHandler} when only some messages of a batch failed. The named messages are retried according
- * to the {@link Retry} policy, and the others are acknowledged.
+ * to the {@link Retry} policy, and the others are acknowledged. If it names no message of the batch, all are retried.
+ *
+ * <p>The handler of an {@linkplain ConsumerBuilder#ordered ordered} consumer must stop at the first failure. Only the
+ * messages before it are acknowledged. Those behind it are redelivered, and lose no attempt unless they are named.
  *
  * <p>Throw it only after the work for the other messages is committed. A Spring listener may also throw it within a
- * transaction: if that rolls back, the listener is called again with the other messages.
+ * transaction: if that rolls back, the listener is called again with the messages that would have been acknowledged.
  */
 public final class PartlyHandledException extends RuntimeException {
 

@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.BatchHandler;
 import io.ternmq.ConsumeInterceptor;
+import io.ternmq.PartlyHandledException;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.ContextPropagation;
@@ -50,6 +51,11 @@ final class HandlerInvoker {
             } else {
                 proceed(0, handler, messages);
             }
+        } catch (PartlyHandledException e) {
+            if (stored.stream().noneMatch(message -> e.failureOf(message.id()).isPresent())) {
+                throw new IllegalStateException("the failure names none of the handler's messages", e);
+            }
+            throw e;
         } finally {
             isRunning[0] = false;
             contextPropagation.end();

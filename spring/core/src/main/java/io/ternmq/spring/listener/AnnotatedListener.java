@@ -116,7 +116,8 @@ final class AnnotatedListener {
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::respond)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
-            topics.forEach(topic -> settings.add(consumer -> consumer.onBatch(topic, filter, batch, calls::handle)));
+            topics.forEach(topic -> settings.add(consumer ->
+                    consumer.onBatch(topic, filter, batch, messages -> calls.handle(messages, annotation.ordered()))));
         } else {
             topics.forEach(topic -> settings.add(consumer -> consumer.on(topic, filter, calls::handle)));
         }

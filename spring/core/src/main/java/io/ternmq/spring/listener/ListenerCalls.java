@@ -44,12 +44,14 @@ final class ListenerCalls {
     /**
      * Handles a batch. If a message's body is unreadable or invalid, only that message fails, and the listener method
      * is called with the remaining messages. So it is if a {@link PartlyHandledException} has rolled back their work.
+     *
+     * @param isOrdered whether only the messages before the first failure remain; the consumer releases the others
      */
-    void handle(List<ReceivedMessage> messages) throws Exception {
+    void handle(List<ReceivedMessage> messages, boolean isOrdered) throws Exception {
         Map<String, Throwable> failures = new HashMap<>();
         boolean isSettled = false;
         while (!isSettled) {
-            isSettled = handleRemaining(messages, failures);
+            isSettled = handleRemaining(messages, isOrdered, failures);
         }
         if (!failures.isEmpty()) {
             throw new PartlyHandledException(failures);
@@ -57,7 +59,8 @@ final class ListenerCalls {
     }
 
     /** Returns false if more messages have failed, and the work for the others must be repeated. */
-    private boolean handleRemaining(List<ReceivedMessage> messages, Map<String, Throwable> failures) throws Exception {
+    private boolean handleRemaining(List<ReceivedMessage> messages, boolean isOrdered, Map<String, Throwable> failures)
+            throws Exception {
         List<ReceivedMessage> remaining = new ArrayList<>(messages.size());
         List<Object> elements = new ArrayList<>(messages.size());
         for (ReceivedMessage message : messages) {
@@ -68,6 +71,9 @@ final class ListenerCalls {
                 }
             } catch (RuntimeException e) {
                 failures.put(message.id(), e);
+            }
+            if (isOrdered && failures.containsKey(message.id())) {
+                break;
             }
         }
         int failedCount = failures.size();
@@ -81,11 +87,10 @@ final class ListenerCalls {
         } catch (PartlyHandledException e) {
             remaining.forEach(
                     message -> e.failureOf(message.id()).ifPresent(failure -> failures.put(message.id(), failure)));
-            if (transactions.mayBeRolledBackBy(e)) {
-                if (failures.size() > failedCount) {
-                    return false;
-                }
+            if (failures.size() == failedCount) { // it names none of these messages, so none counts as handled
                 remaining.forEach(message -> failures.put(message.id(), e));
+            } else if (transactions.mayBeRolledBackBy(e)) {
+                return false;
             }
         } catch (Exception e) {
             if (failures.isEmpty()) {
@@ -99,8 +104,6 @@ final class ListenerCalls {
     private @Nullable Object call(ReceivedMessage message) throws Exception {
         try (ListenerTransactions transactions = ListenerTransactions.observe(method.transactionName())) {
             return call(message, transactions);
-        } catch (PartlyHandledException e) { // would acknowledge the message if it names another one
-            throw e.failureOf(message.id()).isPresent() ? e : new PartlyHandledException(Map.of(message.id(), e));
         }
     }
 

@@ -57,7 +57,7 @@ class ListenerTransactionTest {
         Work(JdbcTemplate jdbc, TernMQ queue) {
             this.jdbc = jdbc;
             this.queue = queue;
-            jdbc.execute("CREATE TABLE done (topic text, body text)");
+            jdbc.execute("CREATE TABLE done (topic text, body text, id serial)");
         }
 
         public void save(ReceivedMessage message) {
@@ -124,6 +124,17 @@ class ListenerTransactionTest {
         @TernListener(topics = "declared", group = "declared", batch = "32")
         public void declared(List<ReceivedMessage> batch) {
             work.saveExceptBad(batch, false);
+        }
+
+        @Transactional
+        @TernListener(topics = "ordered", group = "ordered", batch = "32", ordered = true)
+        public void ordered(List<ReceivedMessage> batch) {
+            for (ReceivedMessage message : batch) {
+                if (message.text().equals("3") && message.attempt() == 1) {
+                    throw new PartlyHandledException(Map.of(message.id(), new IllegalStateException("locked")));
+                }
+                work.save(message);
+            }
         }
 
         @TernListener(topics = "programmatic", group = "programmatic", batch = "32")
@@ -268,7 +279,7 @@ class ListenerTransactionTest {
 
     private static List<String> rows(String topic) {
         return context.getBean(JdbcTemplate.class)
-                .queryForList("SELECT body FROM done WHERE topic = ?", String.class, topic);
+                .queryForList("SELECT body FROM done WHERE topic = ? ORDER BY id", String.class, topic);
     }
 
     @ParameterizedTest
@@ -286,6 +297,15 @@ class ListenerTransactionTest {
         send(topic, "a");
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(attempts).containsExactly(2));
         assertThat(rows(topic)).containsExactly("a");
+    }
+
+    @Test
+    void anOrderedBatchThatIsRolledBackIsCommittedInOrder() {
+        send("ordered", "1", "2", "3", "4", "5", "6");
+
+        await().atMost(PATIENCE).until(() -> rows("ordered").size() >= 6);
+
+        assertThat(rows("ordered")).containsExactly("1", "2", "3", "4", "5", "6");
     }
 
     @Test
