@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * A topic.
  *
- * @param partitions the number of readable partitions in each shard
+ * @param partitions the number of partitions in each shard, without removed ones that are still readable
  * @param messages the number of retained messages
  * @param bytes their approximate size in the log
  * @param sentPerSecond the send rate over the last minute

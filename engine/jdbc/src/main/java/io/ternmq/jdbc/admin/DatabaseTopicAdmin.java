@@ -22,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -68,10 +67,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     private List<TopicView> views(List<TopicState> topics) {
-        return views(topics, topic -> topic.partitions().size());
-    }
 
-    private List<TopicView> views(List<TopicState> topics, ToIntFunction<TopicState> partitions) {
         Map<String, List<TopicLag>> lags =
                 context
                         .progress()
@@ -87,7 +83,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
             views.add(new TopicView(
                     topic.name(),
                     TopicState.purpose(topic.name()),
-                    partitions.applyAsInt(topic),
+                    topic.writable(),
                     topic.messages(),
                     bytes.getOrDefault(topic.name(), 0L),
                     (double) minute.getOrDefault(topic.name(), 0L) / TrafficRates.MINUTE.toSeconds(),
@@ -183,9 +179,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
         store(name, partitions, attributes, mustBeNew);
-        // Report only the partitions that now accept sends, although removed partitions stay readable.
-        return views(List.of(context.catalog().topic(name)), topic -> partitions)
-                .get(0);
+        return get(name);
     }
 
     @Override
