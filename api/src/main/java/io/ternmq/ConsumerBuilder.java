@@ -83,8 +83,9 @@ public interface ConsumerBuilder {
 
     /**
      * Consumes the messages of each ordering group sequentially. Messages without an ordering group are consumed
-     * sequentially within their partition. Different ordering groups are consumed in parallel, up to the
-     * {@link #concurrency}. A failing message blocks only its own ordering group.
+     * sequentially within their partition, which keeps those with the same first {@linkplain Message#key key} in order.
+     * Different ordering groups are consumed in parallel, up to the {@link #concurrency}. A failing message blocks only
+     * its own ordering group or, if it has none, other messages without one.
      *
      * @return this builder
      */

@@ -111,8 +111,9 @@ public final class Message {
     }
 
     /**
-     * Adds a key by which the message can be looked up. The first key also selects the partition, so messages with the
-     * same key stay in order.
+     * Adds a key by which the message can be looked up. Unless there is an {@link #orderingGroup}, the first key also
+     * selects the partition, and an {@linkplain ConsumerBuilder#ordered ordered} consumer handles messages with the same
+     * first key in order. Such a message also waits for the other keys of its partition; an ordering group does not.
      *
      * @param key not blank; it may contain spaces, but no other white space
      * @return a modified copy

@@ -42,7 +42,12 @@ public interface Producer {
     void sendOneWay(Message message);
 
     /**
-     * Sends a batch atomically to one partition and waits until it is stored.
+     * Sends a batch and waits until it is stored. Each message goes to the partition of its ordering group or first key,
+     * as if it were sent alone. Messages with neither go with the first message that has one.
+     *
+     * <p>The messages of one such key are stored atomically, and so is a batch with at most one. If only some keys of a
+     * batch are stored, it fails with an {@link OutcomeUnknownException}. To store any batch atomically, give its
+     * messages one ordering group.
      *
      * @param messages at least one message, all for the same topic and none delayed
      * @return the receipts, in the same order

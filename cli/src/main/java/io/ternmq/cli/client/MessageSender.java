@@ -53,7 +53,7 @@ public final class MessageSender {
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.put(PropertyNames.UNIQUE_KEY, id);
         return new WireMessage(
-                own == null ? nextQueue() : queueOf(properties),
+                queueOf(properties),
                 id,
                 MessageProperties.format(properties),
                 message.body(),
@@ -88,9 +88,7 @@ public final class MessageSender {
                 new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
     }
 
-    /**
-     * Chooses the queue for a resent message as the Java API would, so that messages with the same key stay in order.
-     */
+    /** Chooses the queue as the Java API would, so that messages with the same key stay in order. */
     private Partition queueOf(Map<String, String> properties) {
         StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);
         Optional<String> key =

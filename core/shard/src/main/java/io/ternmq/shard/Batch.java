@@ -274,6 +274,11 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     @Override
+    public long minOffset(int queueNo) {
+        return log.queues().minOffset(queueNo);
+    }
+
+    @Override
     public boolean admitsWrite(Command command, long wantedBytes) {
         if (!admitsChange(command)) {
             return false;

@@ -351,7 +351,8 @@ public final class JdbcEngine implements Engine {
                 sends.target(partition, message.message()),
                 options.transactions().orElseThrow().producerGroup(),
                 message.id(),
-                MessageRows.of(message, clock.millis())));
+                MessageRows.of(message, clock.millis()),
+                sends.route(partition, message)));
     }
 
     @Override

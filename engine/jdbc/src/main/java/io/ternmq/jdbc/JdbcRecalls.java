@@ -10,6 +10,7 @@ import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.topic.FenceRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -196,8 +197,12 @@ record JdbcRecalls(
             throws SQLException {
         long sinceMs = delayed.deliveredSinceMs(connection, handle);
         List<JdbcPartition> parts = topic.map(JdbcTopic::parts).orElseGet(List::of);
+        boolean mayHaveMoved = topic.isPresent()
+                && dialect.version() >= 3
+                && new FenceRows(dialect).get(connection, topic.get().id()).epoch() > 0;
         for (JdbcPartition part : parts) {
-            boolean isCandidate = handle.isReserved() || part.partition().id() == handle.partition();
+            boolean isCandidate =
+                    mayHaveMoved || handle.isReserved() || part.partition().id() == handle.partition();
             if (isCandidate && log.findSince(connection, part, handle.id(), sinceMs - EARLY_MS) != null) {
                 return RecallResult.DELIVERED;
             }

@@ -10,6 +10,7 @@ import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -50,6 +51,14 @@ record JdbcSends(
                 : topic.parts().get(selected.id());
     }
 
+    /** A waiting message follows its key, unless its priority selects the partition. */
+    RouteMark route(Partition selected, OutgoingMessage message) {
+        return topics.topicOf(selected).isPrioritized()
+                        && message.message().orderingGroup().isEmpty()
+                ? RouteMark.NONE
+                : RouteMark.of(message.routeSize());
+    }
+
     CompletableFuture<SendReceipt> send(
             Partition selected, OutgoingMessage message, Map<String, String> systemProperties) {
         JdbcPartition part = target(selected, message.message());
@@ -58,10 +67,11 @@ record JdbcSends(
         NewMessage row = MessageRows.of(message, clock.millis(), systemProperties);
         if (delayMs > 0) {
             long dueMs = databaseClock.nowMs() + delayMs;
-            return sendLater(topic, part, message.id(), row, dueMs).thenApply(receipt -> {
-                relay.expect(dueMs);
-                return receipt;
-            });
+            return sendLater(topic, part, message.id(), row, dueMs, route(selected, message))
+                    .thenApply(receipt -> {
+                        relay.expect(dueMs);
+                        return receipt;
+                    });
         }
         if (topic.deduplicationMs() > 0) {
             return deduplicated
@@ -73,9 +83,9 @@ record JdbcSends(
     }
 
     private CompletableFuture<SendReceipt> sendLater(
-            JdbcTopic topic, JdbcPartition part, String id, NewMessage row, long dueMs) {
+            JdbcTopic topic, JdbcPartition part, String id, NewMessage row, long dueMs, RouteMark route) {
         if (topic.deduplicationMs() == 0) {
-            return waiting.put(part.id(), dueMs, Optional.empty(), row)
+            return waiting.putDelayed(part.id(), dueMs, row, route)
                     .thenApply(seq -> delayedReceipt(part, id, seq, new WaitingMessages.JoinedRow(seq, 0), dueMs));
         }
         SentId sent = topic.sentId(row.id());
@@ -83,7 +93,7 @@ record JdbcSends(
                 sent,
                 row,
                 connection -> deduplicated.within(connection, sent, part.partition(), id, () -> {
-                    WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row);
+                    WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row, route);
                     return delayedReceipt(part, id, stored.seq(), stored, dueMs);
                 }));
     }
@@ -161,11 +171,16 @@ record JdbcSends(
     private SendReceipt insert(
             Connection connection, JdbcPartition part, OutgoingMessage message, NewMessage row, long delayMs) {
         String id = message.id();
+        RouteMark route = route(part.partition(), message);
         if (delayMs <= 0) {
-            waiting.join(connection, part.id(), row, message.routeSize());
+            waiting.join(
+                    connection,
+                    part.id(),
+                    row,
+                    message.message().orderingGroup().isPresent() ? route.negated() : route);
             return new SendReceipt(id, part.partition(), -1, Optional.empty());
         }
         long dueMs = databaseClock.nowMs() + delayMs;
-        return delayedReceipt(part, id, -1, waiting.joinDelayed(connection, part.id(), dueMs, row), dueMs);
+        return delayedReceipt(part, id, -1, waiting.joinDelayed(connection, part.id(), dueMs, row, route), dueMs);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param id the permanent message id, the same for every send attempt
  * @param message everything except the body
  * @param reserved system properties, which applications cannot set; used by tools that copy messages
- * @param routeSize the number of partitions among which the ordering group has chosen the message's; 0 if it has not.
+ * @param routeSize the number of partitions among which the routing key has chosen the message's; 0 if it has not.
  *     A send fails with a {@link StaleRouteException} if the topic has another number.
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
@@ -25,17 +25,32 @@ public record OutgoingMessage(String id, Message message, byte[] body, Map<Strin
         this(id, message, body, Map.of());
     }
 
-    /** Returns this message as one whose partition was chosen among so many, if it has an ordering group. */
-    public OutgoingMessage routedAmong(int partitions) {
-        return partitions == 0 || message.orderingGroup().isEmpty()
-                ? this
-                : new OutgoingMessage(id, message, body, reserved, partitions);
+    /** Returns what the default selector hashes: the ordering group, or else the first key. Empty if there is neither. */
+    public static String routingKey(Message message) {
+        List<String> keys = message.keys();
+        return message.orderingGroup().orElse(keys.isEmpty() ? "" : keys.get(0));
     }
 
-    /** Like {@link #routedAmong(int)}, for a batch. Its first message has chosen the partition. */
+    /** Returns this message as one whose partition was chosen among so many, if it has a routing key. */
+    public OutgoingMessage routedAmong(int partitions) {
+        return partitions == 0 || !hasRoutingKey() ? this : withRouteSize(partitions);
+    }
+
+    /** Like {@link #routedAmong(int)}, for a batch. Its first message carries the number for all. */
     public static List<OutgoingMessage> routedAmong(List<OutgoingMessage> batch, int partitions) {
+        if (partitions == 0 || batch.stream().noneMatch(OutgoingMessage::hasRoutingKey)) {
+            return batch;
+        }
         List<OutgoingMessage> routed = new ArrayList<>(batch);
-        routed.set(0, batch.get(0).routedAmong(partitions));
+        routed.set(0, batch.get(0).withRouteSize(partitions));
         return routed;
+    }
+
+    private boolean hasRoutingKey() {
+        return !routingKey(message).isEmpty();
+    }
+
+    private OutgoingMessage withRouteSize(int partitions) {
+        return new OutgoingMessage(id, message, body, reserved, partitions);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.TernMQ;
 import io.ternmq.server.settings.ServerConfig;
@@ -81,6 +82,53 @@ class RepartitionTest {
         inParallel(nodes, this::start);
         patiently().untilAsserted(() -> api.get("topics"));
         assertOrderInJava();
+    }
+
+    @Test
+    void aServerThatBecomesAShardedClusterKeepsEachKeyInOrder() throws Exception {
+        ports = NodePorts.find(1);
+        start(0);
+        HttpApi api = new HttpApi(ports.get(0) - 3, "");
+        try (TernMQ mq = open()) {
+            mq.admin().putTopic("orders", 2);
+            mq.admin().configureGroup("by-rest", group -> group.ordered(true));
+        }
+        sendByRest(api, 0);
+        sendByRest(api, 1);
+        stop(0);
+
+        running.put(0, ClusteredServer.start(config(0, "cluster.nodes=127.0.0.1:" + ports.get(0), "cluster.shards=2")));
+        try (TernMQ mq = open()) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            for (int round : ROUNDS.subList(2, ROUNDS.size())) {
+                assertThat(send(producer, round)).hasSize(2);
+            }
+        }
+
+        assertOrderByRest(new HttpApi(ports.get(0) - 3, ""));
+    }
+
+    @Test
+    void restRoutesAKeyLikeTheJavaApi() throws Exception {
+        ports = NodePorts.find(1);
+        running.put(0, TernServer.start(config(0, "server.shards=2")));
+        HttpApi api = new HttpApi(ports.get(0) - 3, "");
+        try (TernMQ mq = open()) {
+            mq.admin().putTopic("orders", 3);
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            for (int key = 0; key < KEYS; key++) {
+                Partition expected = producer.send(
+                                Message.to("orders").key("k" + key).body("m"))
+                        .partition();
+                JsonNode sent = api.json("POST", "topics/orders/messages?key=k" + key, "{\"body\": \"m\"}");
+
+                assertThat(new Partition(
+                                "orders",
+                                sent.get("broker").asText(),
+                                sent.get("partition").asInt()))
+                        .isEqualTo(expected);
+            }
+        }
     }
 
     @Test
@@ -198,7 +246,7 @@ class RepartitionTest {
                 .forEach(CompletableFuture::join);
     }
 
-    private void start(int node) {
+    private ServerConfig config(int node, String... more) {
         int port = ports.get(node);
         List<String> settings =
                 new ArrayList<>(List.of("broker.port=" + port, "grpc.port=" + (port - 1), "http.port=" + (port - 3)));
@@ -208,7 +256,12 @@ class RepartitionTest {
                     .collect(Collectors.joining(",", "cluster.nodes=", "")));
             settings.add("cluster.election-timeout=2s");
         }
-        ServerConfig config = ServerFixture.settings(folder.resolve("n" + node), settings.toArray(String[]::new));
+        settings.addAll(List.of(more));
+        return ServerFixture.settings(folder.resolve("n" + node), settings.toArray(String[]::new));
+    }
+
+    private void start(int node) {
+        ServerConfig config = config(node);
         try {
             running.put(node, ports.size() > 1 ? ClusteredServer.start(config) : TernServer.start(config));
         } catch (IOException e) {

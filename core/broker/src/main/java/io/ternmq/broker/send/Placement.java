@@ -7,6 +7,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
@@ -174,8 +175,10 @@ final class Placement {
             return null;
         }
         String topic = request.topic().name();
-        Map<String, String> updated =
-                writer.change(properties -> TimerRule.addDestination(properties, topic, request.queueId(), dueMs));
+        Map<String, String> updated = writer.change(properties -> {
+            TimerRule.addDestination(properties, topic, request.queueId(), dueMs);
+            followKey(request, properties);
+        });
         return new TimerKey(topic, updated.getOrDefault(PropertyNames.UNIQUE_KEY, ""), dueMs);
     }
 
@@ -198,6 +201,7 @@ final class Placement {
         writer.change(updated -> {
             TimerRule.removeTimerProperties(updated);
             DelayRule.delay(updated, request.topic().name(), request.queueId(), level);
+            followKey(request, updated);
         });
         int queueId = DelayLevels.queueId(level);
         EncodedMessage message = write(request, writer, Names.SCHEDULE_TOPIC, queueId);
@@ -236,6 +240,7 @@ final class Placement {
     private SendCommand half(Request request, RecordWriter writer) {
         Map<String, String> updated = writer.change(properties -> {
             HalfRule.prepare(properties, request.topic().name(), request.queueId(), writer.producerGroup());
+            followKey(request, properties);
             HalfRule.preparedBy(properties, request.client().id());
         });
         EncodedMessage message = write(request, writer, Names.HALF_TOPIC, 0);
@@ -256,6 +261,13 @@ final class Placement {
                 .withUniqueKey(
                         writer.uniqueKeyIndex(message.length()),
                         writer.properties().uniqueKeyLength());
+    }
+
+    /** A sender that has fixed the queue itself keeps it. */
+    private static void followKey(Request request, Map<String, String> properties) {
+        if (request.route() != null) {
+            Destination.followKey(properties, request.topic(), request.queueId());
+        }
     }
 
     private Topic systemTopic(String name) {

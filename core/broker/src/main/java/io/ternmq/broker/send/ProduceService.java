@@ -219,7 +219,7 @@ public final class ProduceService {
                 queueId(produceRequest, topic, writer),
                 properties.kind(),
                 nowMs,
-                routes.check(topic, produceRequest.routeSize()));
+                route(produceRequest, topic, writer.properties()));
         if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
             deadLetter(produceRequest, request, writer, nowMs);
         } else if (properties.isCancelling() && properties.isTimed()) {
@@ -293,7 +293,7 @@ public final class ProduceService {
                             queueId,
                             writer.properties().kind(),
                             nowMs,
-                            routes.check(topic, produceRequest.routeSize()));
+                            route(produceRequest, topic, writer.properties()));
                 } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
                     throw new RejectedException(
                             ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
@@ -433,16 +433,24 @@ public final class ProduceService {
         if (queueId >= 0) {
             return queueId;
         }
-        int queues = topic.config().writeQueues();
-        String key = topic.isCompacted() && !writer.properties().isOrdered()
-                ? Partitioner.compactedKey(writer.propertiesMap().get(PropertyNames.KEYS))
-                : null;
-        if (key != null) {
-            return Partitioner.queue(shard.catalog(), topic, key);
+        String key = null;
+        if (writer.properties().isOrdered()) {
+            key = writer.property(PropertyNames.SHARDING_KEY);
+        } else if (writer.properties().isKeyed()) {
+            key = Partitioner.firstKey(writer.property(PropertyNames.KEYS));
         }
-        return writer.properties().isOrdered()
-                ? Partitioner.queue(shard.catalog(), topic, writer.property(PropertyNames.SHARDING_KEY))
-                : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), queues);
+        return key != null
+                ? Partitioner.queue(shard.catalog(), topic, key)
+                : Math.floorMod(
+                        rotation.counter(topic.name()).getAndIncrement(),
+                        topic.config().writeQueues());
+    }
+
+    private RouteCheck.@Nullable Checked route(ProduceRequest produceRequest, Topic topic, SentProperties properties) {
+        boolean isOwnSendByKey = produceRequest instanceof AtomicProduceRequest
+                && (properties.isOrdered() || properties.isKeyed())
+                && produceRequest.queueId() == ProduceRequest.ANY_QUEUE;
+        return isOwnSendByKey ? routes.current(topic) : routes.check(topic, produceRequest.routeSize());
     }
 
     private boolean isExhausted(ProduceRequest produceRequest, String topic, int reconsumeTimes) {

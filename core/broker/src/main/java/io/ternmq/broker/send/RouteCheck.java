@@ -8,7 +8,9 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.shard.ReplicaVersions;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.command.Command;
@@ -90,10 +92,27 @@ final class RouteCheck {
                     "the sender's route of the topic '" + topic.name() + "' has " + routeSize
                             + " partitions, but the topic has " + size + "; look up the route again");
         }
-        if (TopicFences.epoch(metadata, shared) > epoch) {
+        if (TopicFences.epoch(metadata, shared) > epoch || isSpreading(metadata, shared)) {
             throw new RejectedException(ErrorCode.STALE_ROUTE, changing(topic));
         }
         return new Checked(topic, key, fences);
+    }
+
+    /**
+     * Returns whether this shard is new in a cluster that has taken over a server, whose topics get their fences only
+     * with the shard count. A cluster of an earlier version has no count either, and must not wait for one.
+     */
+    private boolean isSpreading(Catalog metadata, Topic shared) {
+        return !metadata.equals(catalog)
+                && metadata.shardCount() == 0
+                && ReplicaVersions.areUpgraded(catalog)
+                && Partitioner.isUnified(metadata, shared);
+    }
+
+    /** Returns what to confirm for a message that the server sends itself, to the queue of its key in this shard. */
+    Checked current(Topic topic) {
+        SettingKey key = TopicFences.key(topic);
+        return new Checked(topic, key, catalog.setting(key));
     }
 
     private static String changing(Topic topic) {

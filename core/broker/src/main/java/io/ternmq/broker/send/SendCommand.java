@@ -45,7 +45,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
      * One send.
      *
      * @param sentMs when the request started, on the shard's monotonic clock
-     * @param route null unless the sender has chosen the queue by an ordering key
+     * @param route null unless a key has selected the queue
      */
     record Request(
             Client client,

@@ -5,6 +5,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardBindings;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
@@ -12,8 +13,8 @@ import io.ternmq.protocol.send.ProduceRequest;
 import java.util.List;
 
 /**
- * Sends one caller's messages, one at a time, if they have neither an ordering key nor an id. Such messages are spread
- * over the shards round-robin. If the chosen shard is led by this node, the message is stored without being copied.
+ * Sends one caller's messages, one at a time, if they have neither an ordering key nor an id. Those without a key are
+ * spread over the shards round-robin. If the chosen shard is led by this node, they are stored without being copied.
  * Confined to the caller's event loop.
  */
 public final class DirectSender {
@@ -34,6 +35,8 @@ public final class DirectSender {
     /**
      * Chooses the message's shard, and sends the message if this node leads that shard and the shard has the topic.
      * Otherwise, and for a compacted topic, returns false. The caller must then pass the message to {@link #forward}.
+     *
+     * @param request a message without a key; pass one with a key to {@link #forward} instead
      */
     public boolean trySend(ProduceRequest request, ProduceCallback callback) {
         shard = messaging.chooser.inTurn(request.topic());
@@ -53,7 +56,7 @@ public final class DirectSender {
 
     public void forward(String topic, Outgoing message, Callback<Sent> callback) {
         RoutedSend send = messaging.route(caller, Send.of(profile, topic, List.of(message)), callback);
-        if (send.mayBeCompacted()) {
+        if (message.properties().containsKey(PropertyNames.KEYS)) {
             send.start(null);
         } else {
             send.startAt(shard);

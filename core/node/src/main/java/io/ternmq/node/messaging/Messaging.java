@@ -122,8 +122,8 @@ public final class Messaging {
 
     /**
      * Stores all the messages in one shard. The shard is chosen by the first of these that is present: the shard named
-     * in the request, the ordering key, the message id. If none is present, the shards are tried round-robin until one
-     * accepts the messages.
+     * in the request, the ordering key, the first key, the message id. If none is present, the shards are tried
+     * round-robin until one accepts the messages.
      */
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         try {

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.catalog.Partitioner;
 import java.util.Iterator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,33 +51,18 @@ final class RoutedSend implements Callback<Sent> {
      */
     void start(@Nullable String clientsId) {
         String broker = send.broker();
-        String orderingKey = send.property(PropertyNames.SHARDING_KEY);
+        String key = Partitioner.routingKey(send.messages().get(0).properties());
         if (broker != null) {
             storeIn(chooser.named(broker, send.topic()));
-        } else if (send.queueId() == Send.ANY_QUEUE && orderingKey != null) {
-            storeInOrder(orderingKey);
+        } else if (send.queueId() == Send.ANY_QUEUE && key != null) {
+            storeInOrder(key);
         } else if (send.queueId() != Send.ANY_QUEUE || !chooser.isSharded(send.topic())) {
             storeIn(router.metadata());
-        } else if (clientsId != null || mayBeCompacted()) {
-            storeByKey(layout -> withoutOrderingKey(layout, clientsId));
+        } else if (clientsId != null) {
+            storeByKey(layout -> layout.isCompacted() ? router.metadata() : chooser.byId(layout, clientsId));
         } else {
             startAt(chooser.inTurn(send.topic()));
         }
-    }
-
-    /** Returns whether the message's key may have to select the shard. */
-    boolean mayBeCompacted() {
-        return chooser.isSharded(send.topic())
-                && send.property(PropertyNames.KEYS) != null
-                && (chooser.isCompacted(send.topic())
-                        || router.metadata().catalog().topic(send.topic()) == null);
-    }
-
-    private ShardHandle withoutOrderingKey(TopicLayout layout, @Nullable String clientsId) {
-        if (layout.isCompacted()) {
-            return chooser.byCompactedKey(layout, send.property(PropertyNames.KEYS));
-        }
-        return clientsId == null ? router.metadata() : chooser.byId(layout, clientsId);
     }
 
     /** Starts with this shard, and tries the others if it rejects the messages. */
@@ -86,11 +72,13 @@ final class RoutedSend implements Callback<Sent> {
     }
 
     /** Tells the shard the partition count that the key was mapped with, so that it can reject an outdated choice. */
-    private void storeInOrder(String orderingKey) {
+    private void storeInOrder(String key) {
         if (chooser.isSharded(send.topic())) {
             storeByKey(layout -> {
                 routeSize = chooser.routeSize(layout);
-                return chooser.byOrderingKey(layout, orderingKey);
+                return layout.isCompacted() && send.property(PropertyNames.SHARDING_KEY) == null
+                        ? chooser.byCompactedKey(layout, send.property(PropertyNames.KEYS))
+                        : chooser.byOrderingKey(layout, key);
             });
         } else {
             TopicLayout layout = chooser.layout(send.topic());

@@ -69,7 +69,7 @@ final class ShardChooser {
 
     /** Returns the shard of a compacted topic's message without an ordering key. */
     ShardHandle byCompactedKey(TopicLayout layout, @Nullable String keysProperty) {
-        String key = Partitioner.compactedKey(keysProperty);
+        String key = Partitioner.firstKey(keysProperty);
         return key != null && layout.spreadsCompactedKeys() ? byOrderingKey(layout, key) : router.metadata();
     }
 

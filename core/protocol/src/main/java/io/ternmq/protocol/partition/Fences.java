@@ -3,6 +3,7 @@ package io.ternmq.protocol.partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record Fences(List<Fence> all) {
     public static final Fences NONE = new Fences(List.of());
 
-    /** Beyond this number, the oldest fence is forgotten. */
-    public static final int COUNT_MAX = 8;
+    /** A change that would need more fences is rejected. */
+    public static final int COUNT_MAX = 128;
 
     /**
      * One change of the partition count.
@@ -36,9 +37,9 @@ public record Fences(List<Fence> all) {
             return queue < ends.size() ? ends.get(queue) : 0;
         }
 
-        private boolean hasEndsOf(Fence other) {
-            return IntStream.range(0, Math.max(ends.size(), other.ends.size()))
-                    .allMatch(queue -> end(queue) == other.end(queue));
+        private boolean hasMessagesUpTo(Fence next, IntToLongFunction firstOffsets) {
+            return IntStream.range(0, next.ends.size())
+                    .anyMatch(queue -> Math.max(end(queue), firstOffsets.applyAsLong(queue)) < next.end(queue));
         }
     }
 
@@ -73,12 +74,29 @@ public record Fences(List<Fence> all) {
         return all.isEmpty() ? 0 : all.get(all.size() - 1).epoch;
     }
 
-    /** Appends a fence. It replaces those of the same or a later epoch, and those with no message behind them. */
-    public Fences with(Fence added) {
-        List<Fence> kept = new ArrayList<>(all);
-        kept.removeIf(fence -> fence.epoch >= added.epoch || fence.hasEndsOf(added));
-        kept.add(added);
-        return new Fences(kept.subList(Math.max(0, kept.size() - COUNT_MAX), kept.size()));
+    /**
+     * Appends a fence, which replaces those of the same or a later epoch. An earlier fence is dropped only if no message
+     * is left between it and the next one, which then has the same effect.
+     *
+     * @param firstOffsets the first retained offset of each queue
+     */
+    public Fences with(Fence added, IntToLongFunction firstOffsets) {
+        List<Fence> kept = new ArrayList<>(List.of(added));
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Fence fence = all.get(i);
+            if (fence.epoch < added.epoch && fence.hasMessagesUpTo(kept.get(0), firstOffsets)) {
+                kept.add(0, fence);
+            }
+        }
+        return new Fences(kept);
+    }
+
+    /** Returns why the change that has added the latest fence must be rejected, or null. */
+    public @Nullable String problem() {
+        return all.size() <= COUNT_MAX
+                ? null
+                : "partitions: changed " + all.size() + " times among the topic's stored messages (expected: at most "
+                        + COUNT_MAX + ", to keep each key's order; wait for retention, or purge the topic)";
     }
 
     /** Returns the fence that ends the messages of all earlier epochs; null if that change has not happened here. */

@@ -3,7 +3,6 @@ package io.ternmq.protocol.partition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +21,9 @@ public record Unfinished(boolean anyKey, Set<Long> keys) {
 
     private static final long NO_KEY = 1_125_899_906_842_597L;
 
-    /** Ignores the messages without an ordering key, which have no order across partitions. */
+    /** The messages without an ordering key count as one key, because their first keys move between partitions too. */
     public static Unfinished of(Set<Long> keys) {
-        return keys.size() > KEYS_MAX
-                ? ANY_KEY
-                : new Unfinished(
-                        false, keys.stream().filter(key -> key != NO_KEY).collect(Collectors.toSet()));
+        return keys.size() > KEYS_MAX ? ANY_KEY : new Unfinished(false, Set.copyOf(keys));
     }
 
     /** Returns the hash by which ordering keys are compared. A collision only delays messages. */

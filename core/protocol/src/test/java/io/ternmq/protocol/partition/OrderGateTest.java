@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
@@ -29,11 +30,16 @@ class OrderGateTest {
         int queues = 1 + random.nextInt(QUEUES_MAX);
         for (int step = 0; step < 120 || !unacknowledged.isEmpty(); step++) {
             int action = step < 120 ? random.nextInt(20) : 19;
-            if (action == 0 && fences.epoch() < Fences.COUNT_MAX) {
+            if (action < 3) {
                 queues = 1 + random.nextInt(QUEUES_MAX);
                 var fence = new Fences.Fence(
                         fences.epoch() + 1, LongStream.of(ends).boxed().toList());
-                fences = Fences.parse(fences.with(fence).toString());
+                IntToLongFunction firstOffsets = queue -> unacknowledged.stream()
+                        .filter(each -> each.queue == queue)
+                        .mapToLong(Stored::offset)
+                        .min()
+                        .orElse(ends[queue]);
+                fences = Fences.parse(fences.with(fence, firstOffsets).toString());
             } else if (action < 14) {
                 int key = random.nextInt(KEYS);
                 unacknowledged.add(new Stored(key % queues, ends[key % queues]++, key));
@@ -69,14 +75,18 @@ class OrderGateTest {
     }
 
     @Property(seed = "1", tries = 50)
-    void onlyTheLatestFencesAreKept(@ForAll long seed) {
+    void aFenceIsKeptUntilTheMessagesBehindItAreDeleted(@ForAll long seed) {
         int changes = 1 + new Random(seed).nextInt(3 * Fences.COUNT_MAX);
         Fences fences = Fences.NONE;
         for (int epoch = 1; epoch <= changes; epoch++) {
-            fences = fences.with(new Fences.Fence(epoch, List.of((long) epoch)));
+            fences = fences.with(new Fences.Fence(epoch, List.of((long) epoch)), queue -> 0);
         }
 
-        assertThat(fences.all()).hasSize(Math.min(changes, Fences.COUNT_MAX));
+        assertThat(fences.all()).hasSize(changes);
+        assertThat(fences.problem() == null).isEqualTo(changes <= Fences.COUNT_MAX);
+        assertThat(fences.with(new Fences.Fence(changes + 1, List.of(changes + 1L)), queue -> changes)
+                        .all())
+                .hasSize(2);
         assertThat(Fences.epoch(fences.toString())).isEqualTo(changes);
         assertThat(fences.since(1)).isEqualTo(fences.all().get(0));
         assertThat(fences.since(changes + 1)).isNull();

@@ -1,9 +1,11 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +53,16 @@ public final class Partitioner {
     }
 
     /**
-     * Returns the key that selects the partition of a message without an ordering key in a compacted topic: the first
-     * one, as in the Java API's default selector. Null if there is none.
+     * Returns the key that selects a message's partition, as in the Java API's default selector: the ordering key, or
+     * else the first key. Null if there is neither.
      */
-    public static @Nullable String compactedKey(@Nullable String keysProperty) {
+    public static @Nullable String routingKey(Map<String, String> properties) {
+        String orderingKey = properties.get(PropertyNames.SHARDING_KEY);
+        return orderingKey != null ? orderingKey : firstKey(properties.get(PropertyNames.KEYS));
+    }
+
+    /** Returns null if there is no key. */
+    public static @Nullable String firstKey(@Nullable String keysProperty) {
         List<String> keys = MessageKeys.split(keysProperty);
         return keys.isEmpty() ? null : keys.get(0);
     }
@@ -62,6 +70,11 @@ public final class Partitioner {
     /** Returns the key's queue within its shard, which does not depend on the number of shards. */
     public static int queue(Catalog catalog, Topic topic, String key) {
         return queue(key, topic.config().writeQueues(), isUnified(catalog, topic));
+    }
+
+    /** Like {@link #queue(Catalog, Topic, String)}, under the unified mapping. */
+    public static int unifiedQueue(Topic topic, String key) {
+        return queue(key, topic.config().writeQueues(), true);
     }
 
     /**

@@ -37,6 +37,9 @@ public interface Decision {
 
     long nextOffset(int queueNo);
 
+    /** Returns the offset of the queue's oldest retained message. */
+    long minOffset(int queueNo);
+
     /** Returns whether no replica of the shard runs an earlier version. */
     boolean areReplicasUpgraded();
 

@@ -1,9 +1,11 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.Fences;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Deletion;
+import io.ternmq.shard.catalog.PartitionMaps;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.state.Settings;
@@ -20,27 +22,65 @@ public final class FenceChanges {
 
     /** Starts the topic's next epoch, if this is the metadata shard. Call before the topic changes. */
     static void beginEpoch(Decision decision, Topic topic) {
-        Settings settings = decision.state().settings();
-        if (Names.isShardedTopic(topic.name())
-                && settings.get(Deletion.APPLIED_VERSION) == null
-                && decision.areReplicasUpgraded()) {
-            copyEpoch(decision, topic, Fences.epoch(settings.get(TopicFences.key(topic))) + 1);
+        if (numbersChanges(decision, topic)) {
+            Fences fences = withEpoch(decision, topic, stored(decision, topic).epoch() + 1);
+            String problem = fences.problem();
+            if (problem != null) {
+                throw new RejectedException(ErrorCode.ILLEGAL, problem);
+            }
+            StateCommands.putSetting(decision, TopicFences.key(topic), fences.toString());
         }
+    }
+
+    /**
+     * Starts the next epoch of each topic with messages that spreads from the only shard to several. No limit applies,
+     * because the shards exist already.
+     */
+    static void beforeSpread(Decision decision) {
+        Settings settings = decision.state().settings();
+        decision.state().topics().forEach(topic -> {
+            if (numbersChanges(decision, topic)
+                    && settings.get(PartitionMaps.key(topic)) == null
+                    && IntStream.of(topic.queueNos()).anyMatch(queueNo -> decision.nextOffset(queueNo) > 0)) {
+                Fences fences =
+                        withEpoch(decision, topic, stored(decision, topic).epoch() + 1);
+                settings.decidePut(TopicFences.key(topic), fences.toString()).ifPresent(decision::append);
+            }
+        });
+    }
+
+    private static boolean numbersChanges(Decision decision, Topic topic) {
+        return Names.isShardedTopic(topic.name())
+                && decision.state().settings().get(Deletion.APPLIED_VERSION) == null
+                && decision.areReplicasUpgraded();
     }
 
     /** Makes the given epoch the topic's current one. It can be lower only after a restore or a rescue. */
     public static void copyEpoch(Decision decision, Topic topic, int epoch) {
-        SettingKey key = TopicFences.key(topic);
-        Fences fences = Fences.parse(decision.state().settings().get(key));
         if (epoch == 0) {
             delete(decision, topic);
-        } else if (epoch != fences.epoch()) {
-            List<Long> ends = IntStream.of(topic.queueNos())
-                    .mapToObj(decision::nextOffset)
-                    .toList();
+        } else if (epoch != stored(decision, topic).epoch()) {
             StateCommands.putSetting(
-                    decision, key, fences.with(new Fences.Fence(epoch, ends)).toString());
+                    decision,
+                    TopicFences.key(topic),
+                    withEpoch(decision, topic, epoch).toString());
         }
+    }
+
+    private static Fences stored(Decision decision, Topic topic) {
+        return Fences.parse(decision.state().settings().get(TopicFences.key(topic)));
+    }
+
+    private static Fences withEpoch(Decision decision, Topic topic, int epoch) {
+        List<Long> ends =
+                IntStream.of(topic.queueNos()).mapToObj(decision::nextOffset).toList();
+        // A queue that this command has added is not in the index yet.
+        return stored(decision, topic)
+                .with(
+                        new Fences.Fence(epoch, ends),
+                        queue -> queue >= ends.size() || ends.get(queue) == 0
+                                ? 0
+                                : decision.minOffset(topic.queueNo(queue)));
     }
 
     static void delete(Decision decision, Topic topic) {

@@ -34,6 +34,9 @@ public final class PartitionMapChanges {
                             ShardCounts.KEY,
                             counts.with(nextQueueNo, shardCount).toString())
                     .ifPresent(decision::append);
+            if (counts.latest() == 0 && shardCount > 1) {
+                FenceChanges.beforeSpread(decision);
+            }
             if (counts.latest() == 0) {
                 settings.decidePut(Partitioner.FIRST_SPREAD_QUEUE, Integer.toString(nextQueueNo))
                         .ifPresent(decision::append);

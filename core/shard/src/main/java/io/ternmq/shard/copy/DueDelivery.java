@@ -4,6 +4,7 @@ import io.ternmq.log.LogFailedException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies due timed and delay-level messages to their destination queues. A message that cannot be delivered goes to a
@@ -94,8 +94,9 @@ public final class DueDelivery {
     private void copyToDestination(MessageRecord record, Decision decision) {
         Map<String, String> properties = MessageCopier.properties(record);
         String topicName = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
-        int queueId = queueId(properties.remove(PropertyNames.REAL_QUEUE_ID));
         Topic topic = decision.state().topics().get(topicName);
+        int queueId = Destination.queueId(properties, topic);
+        properties.remove(PropertyNames.REAL_QUEUE_ID);
         if (topic == null
                 || !topic.hasQueue(queueId)
                 || DeletedTopics.of(decision.state()).contains(record)) {
@@ -106,14 +107,6 @@ public final class DueDelivery {
         properties.remove(PropertyNames.REAL_TOPIC);
         var changes = new MessageCopier.Changes(topicName, queueId, record.reconsumeTimes(), properties);
         decision.append(copier.copyWithFallback(record, changes), topic.queueNo(queueId));
-    }
-
-    private static int queueId(@Nullable String text) {
-        try {
-            return text == null ? -1 : Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            return -1;
-        }
     }
 
     private void setAside(MessageRecord record, Decision decision) {

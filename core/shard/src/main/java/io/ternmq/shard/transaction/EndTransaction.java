@@ -64,8 +64,8 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
     }
 
     private boolean isForbidden(HalfMessage half) {
-        HalfMessageCopier.Copy copy = mayDecide == null ? null : copier.committed(half);
-        return mayDecide != null && copy != null && !mayDecide.test(copy.topic());
+        String topic = mayDecide == null ? null : copier.topic(half);
+        return mayDecide != null && topic != null && !mayDecide.test(topic);
     }
 
     /**
@@ -114,7 +114,7 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
 
     /** If the commit is not possible now, the transaction stays pending and is checked again. */
     private void commit(HalfMessage half, Decision decision) {
-        HalfMessageCopier.Copy copy = copier.committed(half);
+        HalfMessageCopier.Copy copy = copier.committed(half, decision.state().topics());
         if (copy == null) {
             reject(ErrorCode.BUSY, "half message: position " + half.position() + " (expected: one that can be read)");
             return;

@@ -7,10 +7,13 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.catalog.Destination;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.copy.DueDelivery;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.state.TopicTable;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -69,7 +72,7 @@ public final class HalfMessageCopier {
     public @Nullable CheckRequest checkRequest(HalfMessage half) {
         return read(half, source -> {
             Map<String, String> properties = MessageCopier.properties(source);
-            MessageCopier.Changes destination = destination(source, properties);
+            MessageCopier.Changes destination = destination(source, properties, null);
             properties.remove(PropertyNames.REAL_TOPIC);
             properties.remove(PropertyNames.REAL_QUEUE_ID);
             String preparedBy = properties.remove(PropertyNames.PREPARED_BY);
@@ -93,10 +96,11 @@ public final class HalfMessageCopier {
 
     /** Returns the committed copy, or null if the message is unreadable. */
     @Nullable
-    Copy committed(HalfMessage half) {
+    Copy committed(HalfMessage half, TopicTable topics) {
         return read(half, source -> {
             Map<String, String> properties = MessageCopier.properties(source);
-            MessageCopier.Changes destination = destination(source, properties);
+            MessageCopier.Changes destination =
+                    destination(source, properties, topics.get(DueDelivery.topicOf(source)));
             HalfRule.commit(properties);
             return new Copy(destination.topic(), destination.queueId(), copier.commit(source, destination, half.id()));
         });
@@ -127,9 +131,11 @@ public final class HalfMessageCopier {
     }
 
     /** Returns the destination. The result shares the properties map. */
-    private static MessageCopier.Changes destination(MessageRecord source, Map<String, String> properties) {
+    private static MessageCopier.Changes destination(
+            MessageRecord source, Map<String, String> properties, @Nullable Topic current) {
         String topic = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
-        return new MessageCopier.Changes(topic, HalfRule.queueId(properties), source.reconsumeTimes(), properties);
+        return new MessageCopier.Changes(
+                topic, Destination.queueId(properties, current), source.reconsumeTimes(), properties);
     }
 
     /** Returns whether the last read hit an I/O error, in which case the message may still exist. */

@@ -49,11 +49,6 @@ public final class HalfRule {
         properties.remove(PropertyNames.PREPARED_BY);
     }
 
-    /** Returns the destination queue, or -1 if there is none. */
-    static int queueId(Map<String, String> properties) {
-        return (int) number(properties.get(PropertyNames.REAL_QUEUE_ID), -1);
-    }
-
     /** Returns the delay before the first check: the requested immunity time, but at least the timeout. */
     static long immunityMs(Map<String, String> properties, long timeoutMs) {
         long seconds = number(properties.get(PropertyNames.CHECK_IMMUNITY_SECONDS), 0);

@@ -5,17 +5,17 @@ import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
-import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
@@ -55,7 +55,7 @@ final class Resender {
     /** Sends a copy with a new id. */
     SentMessage resend(LogEntry stored, String topic, MessageAdmin.Edit edit) {
         Map<String, String> properties = properties(stored, edit);
-        Partition partition = partition(topic, properties).partition();
+        Partition partition = target(topic).route(selector, properties).partition();
         NewMessage copy = MessageRows.create(ids.next(), stored.row().sentMs(), properties, body(stored, edit));
         long offset = context.await(context.parts().appender().append(partition, List.of(copy)))
                 .first();
@@ -78,7 +78,8 @@ final class Resender {
         if (resend.isRetry()) {
             properties.put(PropertyNames.RETRY_GROUP, resend.group());
         }
-        int part = partition(topic, properties).id();
+        JdbcTopic target = target(topic);
+        int part = target.route(selector, properties).id();
         NewMessage copy = MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
         Dialect dialect = context.parts().dialect();
         String mark = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
@@ -92,7 +93,7 @@ final class Resender {
                         || !resend.skipsMarked();
                 requireStored(open, dead);
                 if (sends) {
-                    context.parts().waiting().join(open, part, copy, 0);
+                    context.parts().waiting().join(open, part, copy, RouteMark.of(target.routeSize(properties)));
                 }
                 return sends;
             });
@@ -137,8 +138,8 @@ final class Resender {
         return properties;
     }
 
-    private JdbcPartition partition(String name, Map<String, String> properties) {
+    private JdbcTopic target(String name) {
         JdbcNames.requireNotInternal(name);
-        return context.load(name).route(selector, MessageKeys.split(properties.get(PropertyNames.KEYS)), properties);
+        return context.load(name);
     }
 }

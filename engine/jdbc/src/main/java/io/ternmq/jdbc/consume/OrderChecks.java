@@ -43,6 +43,9 @@ final class OrderChecks {
 
     private static final int OUTDATED = -1;
 
+    /** Stands for the key of a message that retention has deleted. */
+    private static final long DELETED = 0;
+
     private final GroupTopic topic;
     private final GroupTopic.Context context;
     private OrderGate gate = OrderGate.OPEN;
@@ -172,7 +175,7 @@ final class OrderChecks {
                         keys.put(new Address(address.part, row.pos()), Unfinished.hash(row.orderingGroup()));
                     }
                 }
-                keys.putIfAbsent(address, Unfinished.hash(null)); // deleted by retention
+                keys.putIfAbsent(address, DELETED);
             }
         }
     }
@@ -197,7 +200,9 @@ final class OrderChecks {
                 if (key == null) {
                     return Unfinished.ANY_KEY;
                 }
-                found.add(key);
+                if (key != DELETED) {
+                    found.add(key);
+                }
             }
         }
         return Unfinished.of(found);

@@ -25,7 +25,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -211,7 +210,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
             JdbcTopic topic = Awaiting.get(topics.find(message.topic())
                     .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic())));
             return new PartitionMessage(
-                    topic.route(selector, List.of(), message.properties()).id(),
+                    topic.route(selector, message.properties()).id(),
                     MessageRows.create(message.id(), message.sentMs(), message.properties(), message.body()));
         });
         Entry entry = entry(name, after);

@@ -229,7 +229,8 @@ public final class DeduplicatedSends {
      * Commits a half message, or deletes it if its id is already in the deduplication window. Completes with false if
      * the message was already committed or rolled back.
      */
-    CompletableFuture<Boolean> commit(JdbcTopic topic, Partition partition, long seq, String idColumn) {
+    CompletableFuture<Boolean> commit(
+            JdbcTopic topic, Partition partition, long seq, String idColumn, RouteMark route) {
         SentId id = topic.sentId(idColumn);
         return transacting.submitChange(
                 "committing message " + idColumn,
@@ -237,7 +238,7 @@ public final class DeduplicatedSends {
                     if (rows.add(connection, id, partition.id(), seq).isPresent()) {
                         return waiting.rollBack(connection, seq, idColumn);
                     }
-                    boolean isCommitted = waiting.commit(connection, seq, idColumn);
+                    boolean isCommitted = waiting.commit(connection, seq, idColumn, route);
                     if (!isCommitted) {
                         rows.forget(connection, id);
                     }

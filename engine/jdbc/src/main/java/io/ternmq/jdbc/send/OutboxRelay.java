@@ -158,14 +158,18 @@ public final class OutboxRelay {
         }
     }
 
-    /** @param isMisrouted whether its topic's partition count has changed since its ordering key chose the partition */
+    /** @param isMisrouted whether its topic's partition count has changed since its key chose the partition */
     private record Due(DueMessage message, long dueMs, long log, boolean isMisrouted) {
 
         static Due read(ResultSet row) throws SQLException {
             int partitions = row.getInt(7);
             TopicSize size = partitions == 0 ? null : new TopicSize(row.getInt(6), partitions);
             var message = new DueMessage(row.getLong(1), row.getInt(2), size);
-            return new Due(message, row.getLong(3), row.getLong(4), size != null && -row.getInt(5) != partitions);
+            return new Due(
+                    message,
+                    row.getLong(3),
+                    row.getLong(4),
+                    size != null && new RouteMark(row.getInt(5)).routeSize() != partitions);
         }
     }
 
@@ -180,16 +184,16 @@ public final class OutboxRelay {
         }
         while (true) {
             long nowMs = clock.nowMs();
-            if (reroute(connection, page)) {
+            if (reroute(connection, page, nowMs)) {
                 return nowMs + RETRY_MS;
             }
             Map<Long, List<Due>> byLog = new TreeMap<>();
             long soonestMs = Long.MAX_VALUE;
             for (Due each : page) {
-                if (each.dueMs() <= nowMs) {
-                    byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
-                } else {
+                if (each.dueMs() > nowMs) {
                     soonestMs = Math.min(soonestMs, each.dueMs());
+                } else if (!each.isMisrouted()) {
+                    byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
                 }
             }
             int moved = 0;
@@ -212,22 +216,27 @@ public final class OutboxRelay {
         }
     }
 
-    /** Returns whether any message of the page was in the wrong partition, so that the page is outdated. */
-    private boolean reroute(Connection connection, List<Due> page) throws SQLException {
-        List<TopicSize> changed = page.stream()
-                .filter(Due::isMisrouted)
-                .map(due -> Objects.requireNonNull(due.message().size()))
-                .distinct()
-                .toList();
-        for (TopicSize size : changed) {
-            new WaitingRoutes(dialect)
-                    .reroute(
-                            connection,
-                            size.topic(),
-                            page.get(0).dueMs(),
-                            page.get(page.size() - 1).dueMs());
+    /**
+     * Returns whether a due message of the page was in the wrong partition, so that the page is outdated. One that is
+     * being cancelled does not count. A message is rerouted only when it is due, because its recall handle names its row.
+     */
+    private boolean reroute(Connection connection, List<Due> page, long nowMs) throws SQLException {
+        Map<Integer, List<Long>> byTopic = new TreeMap<>();
+        for (Due each : page) {
+            if (each.isMisrouted() && each.dueMs() <= nowMs) {
+                int topic = Objects.requireNonNull(each.message().size()).topic();
+                byTopic.computeIfAbsent(topic, any -> new ArrayList<>())
+                        .add(each.message().seq());
+            }
         }
-        return !changed.isEmpty();
+        boolean isOutdated = false;
+        for (Map.Entry<Integer, List<Long>> each : byTopic.entrySet()) {
+            long toMs = Math.min(nowMs, page.get(page.size() - 1).dueMs());
+            Set<Long> cancelling = new WaitingRoutes(dialect)
+                    .reroute(connection, each.getKey(), page.get(0).dueMs(), toMs);
+            isOutdated |= !cancelling.containsAll(each.getValue());
+        }
+        return isOutdated;
     }
 
     /**
@@ -257,7 +266,8 @@ public final class OutboxRelay {
     /** Reads the next page in the order of (due, seq), after the given position. */
     private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
         String select = "SELECT w.seq, w.part, w.due, p.log, w.asked, p.topic,"
-                + " CASE WHEN w.asked < 0 THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END"
+                + " CASE WHEN " + RouteMark.IS_SET
+                + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END"
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
                 + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX;

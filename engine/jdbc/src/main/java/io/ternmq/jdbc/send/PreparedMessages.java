@@ -74,15 +74,15 @@ public final class PreparedMessages {
      * @param group the producer group that handles its transaction checks
      */
     public CompletableFuture<HalfMessageHandle> prepare(
-            JdbcPartition part, String group, String id, NewMessage message) {
+            JdbcPartition part, String group, String id, NewMessage message, RouteMark route) {
         return waiting.put(part.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
-                .thenApply(seq -> new Half(this, new SendReceipt(id, part.partition(), seq, Optional.empty())));
+                .thenApply(seq -> new Half(this, new SendReceipt(id, part.partition(), seq, Optional.empty()), route));
     }
 
-    private record Half(PreparedMessages owner, SendReceipt receipt) implements HalfMessageHandle {
+    private record Half(PreparedMessages owner, SendReceipt receipt, RouteMark route) implements HalfMessageHandle {
         @Override
         public CompletableFuture<Void> end(Decision decision) {
-            return owner.decide(receipt.partition(), receipt.offset(), receipt.id(), decision)
+            return owner.decide(receipt.partition(), receipt.offset(), receipt.id(), decision, route)
                     .thenAccept(isDecided -> {
                         if (!isDecided) {
                             throw new OutcomeUnknownException("message " + receipt.id()
@@ -96,14 +96,19 @@ public final class PreparedMessages {
      * Commits or rolls back a half message. Completes with false if the message was already committed or rolled back.
      */
     public CompletableFuture<Boolean> decide(Partition partition, long seq, String id, Decision decision) {
+        return decide(partition, seq, id, decision, RouteMark.NONE);
+    }
+
+    private CompletableFuture<Boolean> decide(
+            Partition partition, long seq, String id, Decision decision, RouteMark route) {
         String idColumn = NewMessage.idColumn(id);
         if (decision != Decision.COMMIT) {
             return waiting.rollBack(seq, idColumn);
         }
         return topics.findCached(partition.topic())
                 .thenCompose(topic -> topic.isPresent() && topic.get().deduplicationMs() > 0
-                        ? deduplicated.commit(topic.get(), partition, seq, idColumn)
-                        : waiting.commit(seq, idColumn))
+                        ? deduplicated.commit(topic.get(), partition, seq, idColumn, route)
+                        : waiting.commit(seq, idColumn, route))
                 .thenApply(done -> {
                     relay.expect();
                     return done;

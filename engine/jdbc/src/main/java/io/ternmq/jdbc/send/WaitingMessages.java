@@ -25,14 +25,19 @@ public final class WaitingMessages {
 
     private static final int BATCH_COUNT_MAX = 64;
 
-    private static final int COLUMNS = 7;
+    private static final int COLUMNS = 8;
 
     private final Session session;
     private final Dialect dialect;
     private final SendQueue<PendingInsert> queue;
 
     private record PendingInsert(
-            int part, long dueMs, Optional<String> half, NewMessage message, CompletableFuture<Long> seq) {}
+            int part,
+            long dueMs,
+            Optional<String> half,
+            NewMessage message,
+            RouteMark route,
+            CompletableFuture<Long> seq) {}
 
     public WaitingMessages(Session session, Dialect dialect) {
         this.session = session;
@@ -48,8 +53,22 @@ public final class WaitingMessages {
      * @return its row key
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
-        PendingInsert insert = new PendingInsert(part, dueMs, half, message, new CompletableFuture<>());
+        return put(part, dueMs, half, message, RouteMark.NONE);
+    }
+
+    private CompletableFuture<Long> put(
+            int part, long dueMs, Optional<String> half, NewMessage message, RouteMark route) {
+        PendingInsert insert = new PendingInsert(part, dueMs, half, message, route, new CompletableFuture<>());
         return queue.add(insert, List.of(message), insert.seq());
+    }
+
+    /** Stores a delayed message that may follow its key, and returns its row key. */
+    public CompletableFuture<Long> putDelayed(int part, long dueMs, NewMessage message, RouteMark route) {
+        return put(part, dueMs, Optional.empty(), message, route);
+    }
+
+    private int column(RouteMark route) {
+        return dialect.version() < 3 ? 0 : route.column();
     }
 
     private void store(List<PendingInsert> batch) {
@@ -92,8 +111,8 @@ public final class WaitingMessages {
     }
 
     private List<Long> insert(Connection connection, List<PendingInsert> batch) throws SQLException {
-        String text = "INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body) VALUES "
-                + String.join(", ", Collections.nCopies(batch.size(), "(?, ?, ?, ?, ?, ?, ?)"));
+        String text = "INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body, asked) VALUES "
+                + String.join(", ", Collections.nCopies(batch.size(), "(?, ?, ?, ?, ?, ?, ?, ?)"));
         try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text), new String[] {"seq"})) {
             int index = 0;
             for (PendingInsert each : batch) {
@@ -104,6 +123,7 @@ public final class WaitingMessages {
                 statement.setLong(index + 5, each.message().sentMs());
                 statement.setString(index + 6, each.message().props());
                 statement.setBytes(index + 7, each.message().body());
+                statement.setInt(index + 8, column(each.route()));
                 index += COLUMNS;
             }
             statement.executeUpdate();
@@ -145,9 +165,8 @@ public final class WaitingMessages {
      * Stores a message within the caller's transaction, on the caller's thread.
      *
      * @param connection not in auto-commit mode
-     * @param routeSize if positive, {@link WaitingRoutes} follows a change of the topic's partition count
      */
-    public void join(Connection connection, int part, NewMessage message, int routeSize) {
+    public void join(Connection connection, int part, NewMessage message, RouteMark route) {
         dialect.checkSize(List.of(message));
         String insert =
                 "INSERT INTO tern_waiting (part, asked, due, id, sent_at, props, body) VALUES (?, ?, $now, ?, ?, ?, ?)";
@@ -156,7 +175,7 @@ public final class WaitingMessages {
                     connection,
                     insert,
                     part,
-                    dialect.version() < 3 ? 0 : -routeSize,
+                    column(route),
                     message.id(),
                     message.sentMs(),
                     message.props(),
@@ -181,10 +200,11 @@ public final class WaitingMessages {
      * @param dueMs its due time, by the database clock
      * @return the data needed for a recall
      */
-    public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message) {
+    public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message, RouteMark route) {
         dialect.checkSize(List.of(message));
         try {
-            PendingInsert row = new PendingInsert(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
+            PendingInsert row =
+                    new PendingInsert(part, dueMs, Optional.empty(), message, route, new CompletableFuture<>());
             long seq = insert(connection, List.of(row)).get(0);
             long transaction = dialect.isMySql()
                     ? 0
@@ -196,12 +216,12 @@ public final class WaitingMessages {
     }
 
     /** Commits a half message. Completes with false if it was already committed or rolled back. */
-    public CompletableFuture<Boolean> commit(long seq, String id) {
-        return session.submitChange("committing message " + id, connection -> commit(connection, seq, id));
+    public CompletableFuture<Boolean> commit(long seq, String id, RouteMark route) {
+        return session.submitChange("committing message " + id, connection -> commit(connection, seq, id, route));
     }
 
-    boolean commit(Connection connection, long seq, String id) throws SQLException {
-        return decide(connection, "UPDATE tern_waiting SET half = NULL, due = $now", seq, id);
+    boolean commit(Connection connection, long seq, String id, RouteMark route) throws SQLException {
+        return decide(connection, "UPDATE tern_waiting SET half = NULL, due = $now, asked = " + column(route), seq, id);
     }
 
     /** Deletes a half message. Completes with false if it was already committed or rolled back. */

@@ -9,37 +9,41 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.jdbc.topic.JdbcTopic;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Chooses the partitions of ordered messages again if their topic's partition count has changed since a transaction
- * sent them. Such a row stores the count that its sender saw, negated, in the column {@code asked}, which otherwise only
- * half messages use. Immutable; runs on the thread that holds the connection.
+ * Chooses the partitions of waiting messages again if their topic's partition count differs from their
+ * {@link RouteMark}. Immutable; runs on the thread that holds the connection.
  */
 record WaitingRoutes(Dialect dialect) {
 
     private static final QueueSelector BY_KEY = QueueSelectors.byKey();
 
-    /** Routes the topic's ordered messages that are due in this range, unless another process is moving messages. */
-    void reroute(Connection connection, int topic, long fromMs, long toMs) throws SQLException {
-        SqlTransaction.run(connection, open -> {
+    private record Row(long seq, RouteMark mark, Partition target) {}
+
+    /**
+     * Routes the topic's marked messages that are due in this range, unless another process is moving messages.
+     *
+     * @return the keys of the rows that were left out, because a transaction is cancelling them
+     */
+    Set<Long> reroute(Connection connection, int topic, long fromMs, long toMs) throws SQLException {
+        return SqlTransaction.run(connection, open -> {
             String lock = "SELECT 1 FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED";
-            if (dialect.number(open, lock).isPresent()) {
-                replaceRows(open, topic, fromMs, toMs);
-            }
-            return true;
+            return dialect.number(open, lock).isPresent() ? replaceRows(open, topic, fromMs, toMs) : Set.of();
         });
     }
 
     /**
      * Copies and deletes, because a relay of an earlier version may have read a row's partition already, and would lose
-     * an updated row. Copies the rows with a current route too, so that those with the same due time keep their order.
+     * an updated row. Copies the rows behind a misrouted one too, so that those with the same due time keep their order.
      */
-    private void replaceRows(Connection connection, int topic, long fromMs, long toMs) throws SQLException {
+    private Set<Long> replaceRows(Connection connection, int topic, long fromMs, long toMs) throws SQLException {
         Map<Partition, Integer> ids = dialect.map(
                 connection,
                 "SELECT t.name, p.no, p.id FROM tern_topic t JOIN tern_part p ON p.topic = t.id"
@@ -48,26 +52,38 @@ record WaitingRoutes(Dialect dialect) {
                 topic);
         List<Partition> partitions = ids.keySet().stream().sorted().toList();
         if (partitions.isEmpty()) {
-            return;
+            return Set.of();
         }
-        String select = "SELECT w.seq, w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
-                + " WHERE w.asked < 0 AND w.due >= ? AND w.due <= ? AND p.topic = ? ORDER BY w.due, w.seq";
-        Statements.RowReader<Map.Entry<Long, Partition>> routed =
-                row -> Map.entry(row.getLong(1), route(row.getString(2), partitions));
-        for (Map.Entry<Long, Partition> each : dialect.query(connection, select, routed, fromMs, toMs, topic)) {
+        String select = "SELECT w.seq, w.asked, w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE "
+                + RouteMark.IS_SET + " AND w.due >= ? AND w.due <= ? AND p.topic = ? ORDER BY w.due, w.seq";
+        Statements.RowReader<Row> routed =
+                row -> new Row(row.getLong(1), new RouteMark(row.getInt(2)), route(row.getString(3), partitions));
+        String lock = "SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE SKIP LOCKED";
+        Set<Long> cancelling = new HashSet<>();
+        boolean hasCopied = false;
+        for (Row row : dialect.query(connection, select, routed, fromMs, toMs, topic)) {
+            if (!hasCopied && row.mark.routeSize() == partitions.size()) {
+                continue;
+            }
+            if (dialect.number(connection, lock, row.seq).isEmpty()) {
+                cancelling.add(row.seq);
+                continue;
+            }
             dialect.update(
                     connection,
                     "INSERT INTO tern_waiting (part, asked, due, id, sent_at, props, body)"
                             + " SELECT ?, ?, due, id, sent_at, props, body FROM tern_waiting WHERE seq = ?",
-                    ids.getOrDefault(each.getValue(), 0),
-                    -partitions.size(),
-                    each.getKey());
-            dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", each.getKey());
+                    ids.getOrDefault(row.target, 0),
+                    row.mark.withRouteSize(partitions.size()).column(),
+                    row.seq);
+            dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
+            hasCopied = true;
         }
+        return cancelling;
     }
 
     private static Partition route(String props, List<Partition> partitions) {
-        String key = PropertiesJson.read(props).getOrDefault(PropertyNames.SHARDING_KEY, "");
+        String key = JdbcTopic.routingKey(PropertiesJson.read(props));
         return key.isEmpty()
                 ? partitions.get(0)
                 : BY_KEY.select(Message.to("topic").orderingGroup(key), partitions);

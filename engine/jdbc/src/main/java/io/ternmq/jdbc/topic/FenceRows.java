@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.state.Entry;
@@ -62,11 +63,18 @@ public final class FenceRows {
         String select = "SELECT " + JdbcPartition.COLUMNS
                 + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.id = ? ORDER BY p.no";
         List<Long> ends = new ArrayList<>();
-        for (JdbcPartition part : dialect.query(connection, select, JdbcPartition::read, topic)) {
+        List<JdbcPartition> parts = dialect.query(connection, select, JdbcPartition::read, topic);
+        for (JdbcPartition part : parts) {
             ends.add(part.end(connection, dialect));
         }
         Fences before = get(connection, topic);
-        Fences after = before.with(new Fences.Fence(before.epoch() + 1, ends));
+        Fences after = before.with(
+                new Fences.Fence(before.epoch() + 1, ends),
+                number -> parts.get(number).begin());
+        String problem = after.problem();
+        if (problem != null) {
+            throw new InvalidRequestException(problem);
+        }
         rows.update(connection, SPACE, Integer.toString(topic), stored -> Optional.of(after.toString()));
         rows.update(connection, SPACE, STAMP, stored -> Optional.of(topic + ":" + after.epoch()));
     }

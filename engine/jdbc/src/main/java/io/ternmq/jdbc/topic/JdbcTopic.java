@@ -3,6 +3,7 @@ package io.ternmq.jdbc.topic;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.Priority;
@@ -32,20 +33,31 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
         return List.copyOf(partitions().subList(0, Math.min(writable, parts.size())));
     }
 
-    /**
-     * Selects the partition for a message that the engine itself sends.
-     *
-     * @param keys passed to the selector
-     */
-    public JdbcPartition route(QueueSelector selector, List<String> keys, Map<String, String> properties) {
-        Message message = Message.to(name).keys(keys);
-        String orderingGroup = properties.get(PropertyNames.SHARDING_KEY);
-        if (orderingGroup != null) {
-            message = message.orderingGroup(orderingGroup);
+    /** Selects the partition for a message that the engine itself sends. */
+    public JdbcPartition route(QueueSelector selector, Map<String, String> properties) {
+        Message message = Message.to(name);
+        String key = selectingKey(properties);
+        if (!key.isEmpty()) {
+            message = message.orderingGroup(key);
         } else if (isPrioritized()) {
             return ofPriority(properties.getOrDefault(PropertyNames.PRIORITY, ""));
         }
         return parts.get(selector.select(message, writablePartitions()).id());
+    }
+
+    /** Returns the number of partitions among which {@link #route} chooses by key; 0 if no key selects the partition. */
+    public int routeSize(Map<String, String> properties) {
+        return selectingKey(properties).isEmpty() ? 0 : writablePartitions().size();
+    }
+
+    private String selectingKey(Map<String, String> properties) {
+        return isPrioritized() ? properties.getOrDefault(PropertyNames.SHARDING_KEY, "") : routingKey(properties);
+    }
+
+    /** Like {@link io.ternmq.engine.OutgoingMessage#routingKey}, for a stored message. */
+    public static String routingKey(Map<String, String> properties) {
+        List<String> keys = MessageKeys.split(properties.get(PropertyNames.KEYS));
+        return properties.getOrDefault(PropertyNames.SHARDING_KEY, keys.isEmpty() ? "" : keys.get(0));
     }
 
     /** Returns whether this is a priority topic, in which each partition holds the messages of one priority. */

@@ -10,7 +10,6 @@ import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -83,20 +82,19 @@ public final class EngineProducer implements Producer {
         return sendInTransaction(List.of(out), joined).get(0);
     }
 
-    /** Stores a batch in one partition. After a failure, the caller must roll back the messages before it. */
+    /** Stores a list in its order. After a failure, the caller must roll back the messages before it. */
     private List<SendReceipt> sendInTransaction(List<OutgoingMessage> batch, Object joined) {
         List<SendReceipt> receipts = new ArrayList<>(batch.size());
         try {
             Message first = batch.get(0).message();
             List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
-            Partition partition = plan.selector().select(first, partitions);
-            // The engine may have to choose the partition again after the commit, and knows only the default choice.
-            boolean isByOwnKey = plan.hasDefaultSelector()
-                    && batch.stream()
-                            .allMatch(out -> out.message().orderingGroup().equals(first.orderingGroup()));
-            for (OutgoingMessage out : batch) {
-                receipts.add(Awaiting.get(
-                        engine.send(partition, out.routedAmong(isByOwnKey ? partitions.size() : 0), joined)));
+            Partition[] targets = new Partition[batch.size()];
+            for (ListPart part : ListPart.split(batch, plan.selector())) {
+                Partition partition = plan.selector().select(part.selecting(), partitions);
+                part.indexes().forEach(index -> targets[index] = partition);
+            }
+            for (int i = 0; i < targets.length; i++) {
+                receipts.add(Awaiting.get(engine.send(targets[i], deferred(batch.get(i), partitions.size()), joined)));
             }
         } catch (RuntimeException e) { // the application's selector may throw too
             interceptors.afterSend(batch, e);
@@ -129,32 +127,22 @@ public final class EngineProducer implements Producer {
     }
 
     private SendAttempts<SendReceipt> attempts(OutgoingMessage out) {
-        return new SendAttempts<>(sendGate, plan, out.message(), new SingleDispatch(engine, out));
+        return new SendAttempts<>(
+                sendGate,
+                plan,
+                out.message(),
+                (partition, routeSize, listener) -> engine.submit(
+                        partition,
+                        out.message().isDelayed() ? deferred(out, routeSize) : out.routedAmong(routeSize),
+                        listener));
     }
 
-    private record SingleDispatch(Engine engine, OutgoingMessage out) implements Dispatch<SendReceipt> {
-        @Override
-        public CompletableFuture<SendReceipt> to(Partition partition) {
-            return engine.send(partition, out);
-        }
-
-        @Override
-        public void to(Partition partition, int routeSize, SendListener<SendReceipt> listener) {
-            engine.submit(partition, out.routedAmong(routeSize), listener);
-        }
-    }
-
-    private record BatchDispatch(Engine engine, List<OutgoingMessage> out) implements Dispatch<List<SendReceipt>> {
-        @Override
-        public CompletableFuture<List<SendReceipt>> to(Partition partition) {
-            return engine.send(partition, out);
-        }
-
-        @Override
-        public void to(Partition partition, int routeSize, SendListener<List<SendReceipt>> listener) {
-            var unused = engine.send(partition, OutgoingMessage.routedAmong(out, routeSize))
-                    .whenComplete(listener::onComplete);
-        }
+    /**
+     * Routes a message that reaches its partition only after a delay or a commit. The engine may have to choose the
+     * partition again by then, and knows only the default choice.
+     */
+    private OutgoingMessage deferred(OutgoingMessage out, int routeSize) {
+        return plan.hasDefaultSelector() ? out.routedAmong(routeSize) : out;
     }
 
     @Override
@@ -164,10 +152,10 @@ public final class EngineProducer implements Producer {
             SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
-        CompletableFuture<Boolean> sent = new SendAttempts<>(
-                        sendGate, plan.withAttempts(1), out.message(), partition -> {
+        CompletableFuture<Boolean> sent = new SendAttempts<Boolean>(
+                        sendGate, plan.withAttempts(1), out.message(), (partition, routeSize, listener) -> {
                             engine.sendOneWay(partition, out);
-                            return CompletableFuture.completedFuture(Boolean.TRUE);
+                            listener.onComplete(true, null);
                         })
                 .startOneWay();
         interceptors.observe(sent, List.of(out), EngineProducer::none, engine.callbacks());
@@ -178,7 +166,11 @@ public final class EngineProducer implements Producer {
         List<OutgoingMessage> out = batch(messages);
         return resource != null
                 ? sendInTransaction(out, resource)
-                : interceptors.await(attempts(out), plan.timeout().plus(GRACE), out, List::get);
+                : interceptors.await(
+                        () -> new ListSend(sendGate, plan, out)
+                                .startAndWait(plan.timeout().plus(GRACE)),
+                        out,
+                        List::get);
     }
 
     @Override
@@ -187,7 +179,7 @@ public final class EngineProducer implements Producer {
             List<OutgoingMessage> out = batch(messages);
             return resource != null
                     ? CompletableFuture.completedFuture(sendInTransaction(out, resource))
-                    : interceptors.observe(attempts(out).start(), out, List::get);
+                    : interceptors.observe(new ListSend(sendGate, plan, out).start(), out, List::get);
         } catch (RuntimeException e) { // from an interceptor, a converter or an invalid batch
             return CompletableFuture.failedFuture(e);
         }
@@ -214,10 +206,6 @@ public final class EngineProducer implements Producer {
         return out;
     }
 
-    private SendAttempts<List<SendReceipt>> attempts(List<OutgoingMessage> out) {
-        return new SendAttempts<>(sendGate, plan, out.get(0).message(), new BatchDispatch(engine, out));
-    }
-
     /** Sends a half message, which must not be delayed, and returns its open transaction. */
     public Transaction prepare(Message message) {
         OutgoingMessage out = messagePreparer.of(message, plan);
@@ -227,8 +215,11 @@ public final class EngineProducer implements Producer {
             interceptors.afterSend(List.of(out), delayed);
             throw delayed;
         }
-        SendAttempts<HalfMessageHandle> attempts =
-                new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.prepare(partition, out));
+        SendAttempts<HalfMessageHandle> attempts = new SendAttempts<>(
+                sendGate,
+                plan,
+                out.message(),
+                Dispatch.of((partition, routeSize) -> engine.prepare(partition, deferred(out, routeSize))));
         OpenTransactions.Work work = OpenTransactions.begin(out.id(), engine);
         boolean prepared = false;
         try {
@@ -264,7 +255,8 @@ public final class EngineProducer implements Producer {
                         sendGate,
                         plan.withAttempts(1),
                         out.message(),
-                        partition -> engine.request(partition, out, timeout))
+                        Dispatch.of((partition, routeSize) ->
+                                engine.request(partition, out.routedAmong(routeSize), timeout)))
                 .notBlockingClose();
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
+import io.ternmq.engine.OutgoingMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,8 +23,7 @@ final class KeySequence implements SendGate.PendingRetry {
     record Key(String topic, String key) {
 
         static Key of(Message message) {
-            List<String> keys = message.keys();
-            return new Key(message.topic(), message.orderingGroup().orElse(keys.isEmpty() ? "" : keys.get(0)));
+            return new Key(message.topic(), OutgoingMessage.routingKey(message));
         }
     }
 

@@ -6,6 +6,7 @@ import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Outcomes;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.runtime.message.Awaiting;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * executor, or on the caller's thread for a blocking send. To minimise allocation per send, this object also serves as
  * the completion listener of each attempt and as the task for the executor.
  */
-public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGate.PendingRetry {
+public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGate.PendingRetry, SendGate.PendingRoute {
 
     private static final Logger LOG = LoggerFactory.getLogger(SendAttempts.class);
 
@@ -57,6 +58,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     /** Set for an asynchronous send whose order matters. */
     private KeySequence.@Nullable Place place;
 
+    private @Nullable List<SendAttempts<T>> firstAttempts;
     private long attemptNanos;
     private int attempt;
     private boolean isRedirected;
@@ -87,8 +89,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         try {
             if (!plan.selector().isBound(message)) {
                 enter();
-            } else if (usesCallbacks
-                    && (plan.attempts() > 1 || message.orderingGroup().isPresent())) {
+            } else if (usesCallbacks && (plan.attempts() > 1 || hasKey())) {
                 sendGate.startInOrder(message, this);
             } else {
                 sendGate.overtake(message);
@@ -104,8 +105,34 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         place = newPlace;
     }
 
+    private boolean hasKey() {
+        return !OutgoingMessage.routingKey(message).isEmpty();
+    }
+
+    /**
+     * Starts a part of a {@link ListSend}. Unless an earlier send holds it back, it adds itself to {@code ready}, and
+     * the caller must make its first attempt.
+     *
+     * @param caller runs the steps of a blocking send; null for an asynchronous one
+     */
+    CompletableFuture<T> startAsPart(List<SendAttempts<T>> ready, @Nullable Executor caller) {
+        firstAttempts = ready;
+        if (caller != null) {
+            steps = caller;
+            usesCallbacks = false;
+        }
+        return start();
+    }
+
+    /** Runs on the thread that has started the send. */
     void enter() {
-        enter(startNanos);
+        List<SendAttempts<T>> ready = firstAttempts;
+        if (ready == null) {
+            enter(startNanos);
+        } else {
+            begin();
+            ready.add(this);
+        }
     }
 
     private void enter(long nowNanos) {
@@ -195,7 +222,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         tryWith(engine.writable(message.topic()));
     }
 
-    void tryWith(CompletableFuture<List<Partition>> writable) {
+    @Override
+    public void tryWith(CompletableFuture<List<Partition>> writable) {
         if (writable.isDone() && !writable.isCompletedExceptionally()) {
             sendToOneOf(writable.join());
         } else {
@@ -211,8 +239,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
 
     private void sendToOneOf(List<Partition> writable) {
         try {
-            List<Partition> partitions =
-                    place == null || message.orderingGroup().isEmpty() ? writable : place.route(writable);
+            List<Partition> partitions = place == null || !hasKey() ? writable : place.route(writable);
             Partition partition = selected(partitions);
             chosen = partition;
             attempt++;
@@ -225,8 +252,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
 
     private Partition selected(List<Partition> partitions) {
         // The first attempt's partition is the key's only as long as the partition count stays.
-        List<Partition> excluded =
-                partitions.size() == routeSize || message.orderingGroup().isEmpty() ? failed : null;
+        List<Partition> excluded = partitions.size() == routeSize || !hasKey() ? failed : null;
         routeSize = partitions.size();
         failed = excluded;
         if (excluded == null) {

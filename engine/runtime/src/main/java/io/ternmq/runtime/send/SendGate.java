@@ -59,6 +59,11 @@ public final class SendGate {
         void fail(Throwable cause);
     }
 
+    /** One send or several that need their topic's partitions. */
+    interface PendingRoute {
+        void tryWith(CompletableFuture<List<Partition>> writable);
+    }
+
     public SendGate(Engine engine) {
         this.engine = engine;
         this.wakeups = engine.wakeups();
@@ -80,7 +85,7 @@ public final class SendGate {
      * @throws ClosedException if the instance is closed
      */
     @Nullable
-    CompletableFuture<List<Partition>> enter(String topic, SendAttempts<?> send, long nowNanos) {
+    CompletableFuture<List<Partition>> enter(String topic, PendingRoute send, long nowNanos) {
         if (closed) {
             throw new ClosedException("cannot send to '" + topic + "': the queue is closed");
         }

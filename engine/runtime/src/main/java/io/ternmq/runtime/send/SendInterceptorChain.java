@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +34,13 @@ final class SendInterceptorChain {
 
     /** Runs a blocking send on the caller's thread. */
     <T> T await(SendAttempts<T> attempts, Duration timeout, List<OutgoingMessage> messages, Receipts<T> receipts) {
+        return await(() -> attempts.startAndWait(timeout), messages, receipts);
+    }
+
+    <T> T await(Supplier<T> send, List<OutgoingMessage> messages, Receipts<T> receipts) {
         T result;
         try {
-            result = attempts.startAndWait(timeout);
+            result = send.get();
         } catch (RuntimeException e) {
             afterSend(messages, e);
             throw e;

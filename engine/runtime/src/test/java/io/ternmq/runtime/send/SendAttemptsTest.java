@@ -105,7 +105,10 @@ class SendAttemptsTest {
     void timeoutBetweenAttemptsReportsTheLastFailure() {
         UnavailableException full = new UnavailableException("memory: full");
         SendAttempts<SendReceipt> attempts = new SendAttempts<>(
-                sendGate, plan, Message.to("orders"), partition -> CompletableFuture.failedFuture(full));
+                sendGate,
+                plan,
+                Message.to("orders"),
+                Dispatch.of((partition, routeSize) -> CompletableFuture.failedFuture(full)));
         assertThatThrownBy(() -> attempts.startAndWait(Duration.ofMillis(1)))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("memory: full")
@@ -130,10 +133,13 @@ class SendAttemptsTest {
         };
         impatient.partitions(CompletableFuture.completedFuture(List.of(FIRST, SECOND)));
         SendReceipt receipt = new SendAttempts<>(
-                        new SendGate(impatient), plan.withSelector(selector), message, partition -> {
+                        new SendGate(impatient),
+                        plan.withSelector(selector),
+                        message,
+                        Dispatch.of((partition, routeSize) -> {
                             tried.add(partition);
                             return answers.remove();
-                        })
+                        }))
                 .startAndWait(Duration.ofSeconds(10));
         assertThat(receipt.id()).isEqualTo("m");
         assertThat(tried).hasSize(3).containsOnly(tried.get(0));
@@ -244,12 +250,15 @@ class SendAttemptsTest {
         impatient.partitions(CompletableFuture.completedFuture(List.of(FIRST, SECOND)));
         Message bound = Message.to("orders").key("42");
         Partition last = new SendAttempts<>(
-                        new SendGate(impatient), plan.withSelector(QueueSelectors.byKey()), bound, partition -> {
+                        new SendGate(impatient),
+                        plan.withSelector(QueueSelectors.byKey()),
+                        bound,
+                        Dispatch.of((partition, routeSize) -> {
                             tried.add(partition);
                             return tried.size() == 1
                                     ? CompletableFuture.failedFuture(new UnavailableException("gone"))
                                     : CompletableFuture.completedFuture(partition);
-                        })
+                        }))
                 .startAndWait(Duration.ofSeconds(10));
         assertThat(tried).hasSize(2).doesNotHaveDuplicates().endsWith(last);
     }
@@ -342,8 +351,8 @@ class SendAttemptsTest {
     @Test
     void anInterruptedSendReportsItsKnownOutcomeAtOnce() {
         sendGate.close();
-        SendAttempts<SendReceipt> late =
-                new SendAttempts<>(sendGate, plan, Message.to("orders"), partition -> new CompletableFuture<>());
+        SendAttempts<SendReceipt> late = new SendAttempts<>(
+                sendGate, plan, Message.to("orders"), Dispatch.of((partition, routeSize) -> new CompletableFuture<>()));
         Thread.currentThread().interrupt();
         try {
             assertThatThrownBy(() -> late.startAndWait(Duration.ofSeconds(10))).isInstanceOf(ClosedException.class);
@@ -398,7 +407,8 @@ class SendAttemptsTest {
                         new SendGate(closed),
                         plan,
                         Message.to("orders"),
-                        partition -> CompletableFuture.failedFuture(new UnavailableException("gone")))
+                        Dispatch.of((partition, routeSize) ->
+                                CompletableFuture.failedFuture(new UnavailableException("gone"))))
                 .start();
         assertThat(failure(send)).hasMessage("gone");
     }
@@ -422,7 +432,12 @@ class SendAttemptsTest {
     }
 
     private CompletableFuture<SendReceipt> send(OutgoingMessage out) {
-        return new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.send(partition, out)).start();
+        return new SendAttempts<>(
+                        sendGate,
+                        plan,
+                        out.message(),
+                        Dispatch.of((partition, routeSize) -> engine.send(partition, out)))
+                .start();
     }
 
     private static Throwable failure(CompletableFuture<?> send) {

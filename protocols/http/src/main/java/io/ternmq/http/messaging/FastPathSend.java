@@ -72,7 +72,7 @@ final class FastPathSend implements ProduceCallback {
         ByteBuf whole = content == null ? Unpooled.EMPTY_BUFFER : content;
         try {
             FastPathProduceRequest request = new FastPathProduceRequest(target, whole, sends.timeMs());
-            if (!sender.trySend(request, this)) {
+            if (target.hasKey() || !sender.trySend(request, this)) {
                 sender.forward(target.topic(), request.copy(), new Forwarded());
             }
         } finally {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic its stored name
  * @param properties the message properties in record format; must not be modified
  */
-record FastPathTarget(String uri, String name, String topic, DirectBuffer properties) {
+record FastPathTarget(String uri, String name, String topic, DirectBuffer properties, boolean hasKey) {
     private static final String BEFORE_TOPIC = HttpCall.BASE + "/topics/";
     private static final String AFTER_TOPIC = "/messages";
     private static final Map<String, String> PROPERTIES = Map.of("key", PropertyNames.KEYS, "tag", PropertyNames.TAGS);
@@ -38,7 +38,11 @@ record FastPathTarget(String uri, String name, String topic, DirectBuffer proper
         return properties == null
                 ? null
                 : new FastPathTarget(
-                        uri, name, NameEscaping.escape(name), new UnsafeBuffer(MessageProperties.format(properties)));
+                        uri,
+                        name,
+                        NameEscaping.escape(name),
+                        new UnsafeBuffer(MessageProperties.format(properties)),
+                        properties.containsKey(PropertyNames.KEYS));
     }
 
     private static @Nullable Map<String, String> properties(String query) {

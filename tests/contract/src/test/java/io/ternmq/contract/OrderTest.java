@@ -1,0 +1,249 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Filter;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.PartlyHandledException;
+import io.ternmq.Producer;
+import io.ternmq.QueueSelectors;
+import io.ternmq.Reader;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Retry;
+import io.ternmq.Schedule;
+import io.ternmq.SendReceipt;
+import io.ternmq.StartAt;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.Transaction;
+import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.protocol.partition.Fences;
+import io.ternmq.server.settings.ServerSetting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * On every engine, an ordered consumer handles a key's messages in the order of their sends, and no message is
+ * acknowledged unless a handler finished it.
+ */
+@Tag("slow")
+class OrderTest {
+    private static final int KEYS = 12;
+
+    @RegisterExtension
+    static final RemoteServer SERVER = new RemoteServer();
+
+    /** Several shards need a fixed port; this one is in a range that neither the system nor other tests use. */
+    @RegisterExtension
+    static final RemoteServer SHARDED = new RemoteServer(
+            Map.of(ServerSetting.SHARDS, "2", ServerSetting.BROKER_PORT, "14460", ServerSetting.GRPC_ENABLED, "false"));
+
+    enum Setup {
+        MEMORY,
+        FILE,
+        SERVER,
+        SHARDED,
+        POSTGRESQL,
+        MYSQL,
+        MARIADB
+    }
+
+    @TempDir
+    Path folder;
+
+    private TernMQ open(Setup setup) {
+        TernMQBuilder queue = switch (setup) {
+            case MEMORY -> TernMQ.at("mem:");
+            case FILE -> TernMQ.at("file:" + folder.resolve("data"));
+            case SERVER -> SERVER.queue();
+            case SHARDED -> SHARDED.queue();
+            case POSTGRESQL, MYSQL, MARIADB -> DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "order_");
+        };
+        return PatientSends.of(
+                queue.transactions("shop", prepared -> Decision.UNKNOWN).open());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRandomProgramKeepsEachKeysOrder(Setup setup) {
+        long firstSeed = Long.getLong("ternmq.seed", 1);
+        for (int i = 0; i < Integer.getInteger("ternmq.programs", 1); i++) {
+            try (TernMQ mq = open(setup)) {
+                new OrderProgram(mq, "program-" + i, firstSeed + i).run();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL", "MARIADB"})
+    void delayedAndTransactionalMessagesFollowTheirKeysToNewPartitions(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("pending", 2);
+            List<Transaction> transactions =
+                    keyed("pending").stream().map(mq::prepare).toList();
+            Instant due = Instant.now().plusSeconds(2);
+            keyed("pending").forEach(message -> mq.send(message.deliverAt(due)));
+
+            mq.admin().putTopic("pending", 5);
+            long storedEarly = mq.admin().topic("pending").orElseThrow().messages(); // on a slow machine
+            transactions.forEach(Transaction::commit);
+
+            assertThat(misrouted(mq, "pending", 2 * KEYS)).hasSizeLessThanOrEqualTo((int) storedEarly);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void redrivenAndScheduledMessagesGoToTheirKeysPartitions(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("redriven", 5);
+            List<SendReceipt> sent = mq.send(keyed("redriven"));
+            Subscription failing = mq.consumer("failing")
+                    .on("redriven", message -> {
+                        throw new IOException("invalid");
+                    })
+                    .retry(Retry.every(Duration.ZERO).attempts(1))
+                    .start();
+            await().until(() -> mq.admin().deadLetters("failing").unresolved() == KEYS);
+            failing.close();
+
+            sent.forEach(receipt -> mq.admin().deadLetters("failing").redrive(receipt.id(), same -> same));
+            for (Message message : keyed("redriven")) {
+                mq.admin().schedules().put(Schedule.every("daily", Duration.ofDays(1), message));
+                mq.admin().schedules().run("daily");
+                mq.admin().schedules().delete("daily");
+            }
+
+            assertThat(misrouted(mq, "redriven", 3 * KEYS)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "POSTGRESQL"})
+    void aChangeBeyondTheLimitIsRejectedUntilOldMessagesAreDeleted(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            for (int i = 0; i <= Fences.COUNT_MAX; i++) {
+                mq.admin().putTopic("resized", 1 + i % 2);
+                mq.send(Message.to("resized").key("k").body("m"));
+            }
+
+            assertThatThrownBy(() -> mq.admin().putTopic("resized", 3))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("at most " + Fences.COUNT_MAX);
+            assertThat(partitions(mq, "resized")).isEqualTo(1);
+
+            mq.admin().purgeTopic("resized");
+            mq.admin().putTopic("resized", 3);
+            assertThat(partitions(mq, "resized")).isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void aReducedTopicGrowsAgain(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("regrown", 2);
+            for (int count : List.of(1, 2)) {
+                mq.admin().configureTopic("regrown", topic -> topic.partitions(count));
+
+                assertThat(partitions(mq, "regrown")).isEqualTo(count);
+                assertThat(mq.send(keyed("regrown")).stream()
+                                .map(SendReceipt::partition)
+                                .distinct())
+                        .hasSize(count);
+            }
+        }
+    }
+
+    @Test
+    void aListThatIsStoredInPartHasAnUnknownOutcome() {
+        try (TernMQ mq = open(Setup.MEMORY)) {
+            mq.admin().putTopic("partial", 5);
+            List<Message> messages = new ArrayList<>(keyed("partial"));
+            messages.add(Message.to("partial").key("large").body(new byte[5 << 20]));
+
+            assertThatThrownBy(() -> mq.send(messages)).isInstanceOf(OutcomeUnknownException.class);
+        }
+    }
+
+    @Test
+    void aListStaysInOrderInOnePartitionIfItsKeysSelectNoOther() {
+        try (TernMQ mq = open(Setup.MEMORY)) {
+            mq.admin().putTopic("one", 1);
+            mq.admin().putTopic("many", 5);
+            Producer inTurn = mq.producer().selector(QueueSelectors.inTurn()).open();
+            Map.of("one", mq, "many", inTurn)
+                    .forEach((topic, producer) -> assertThat(producer.send(Stream.of("a", "b", "a", "c")
+                                    .map(Message.to(topic).body("m")::key)
+                                    .toList()))
+                            .extracting(SendReceipt::offset)
+                            .containsExactly(0L, 1L, 2L, 3L));
+        }
+    }
+
+    @Test
+    void aFailureThatNamesNoMessageOfTheBatchAcknowledgesNone() {
+        try (TernMQ mq = open(Setup.MEMORY)) {
+            mq.send(Message.to("misnamed").body("m"));
+            mq.consumer("misnamed")
+                    .onBatch("misnamed", Filter.all(), 8, batch -> {
+                        throw new PartlyHandledException(Map.of("another id", new IOException("invalid")));
+                    })
+                    .retry(Retry.every(Duration.ZERO).attempts(1))
+                    .start();
+
+            await().until(() -> mq.admin().deadLetters("misnamed").unresolved() == 1);
+        }
+    }
+
+    private static int partitions(TernMQ mq, String topic) {
+        return mq.admin().topicSettings(topic).orElseThrow().partitions();
+    }
+
+    /** Returns one message for each key, which is also its body. Half of the keys are ordering groups. */
+    private static List<Message> keyed(String topic) {
+        return IntStream.range(0, KEYS)
+                .mapToObj(i -> {
+                    Message message = Message.to(topic).body("key " + i);
+                    return i % 2 == 0 ? message.key("key " + i) : message.orderingGroup("key " + i);
+                })
+                .toList();
+    }
+
+    /** Waits for so many messages, and returns the keys of those that are not where a send would put them now. */
+    private static List<String> misrouted(TernMQ mq, String topic, int count) {
+        List<ReceivedMessage> read = new ArrayList<>();
+        try (Reader reader = mq.reader(topic).startAt(StartAt.EARLIEST).open()) {
+            await().until(() -> {
+                read.addAll(reader.read(count, Duration.ofMillis(100)));
+                return read.size() >= count;
+            });
+        }
+        return read.stream()
+                .filter(message -> !mq.send(
+                                Message.to(topic).key(message.text()).body("probe"))
+                        .partition()
+                        .equals(message.partition()))
+                .map(ReceivedMessage::text)
+                .toList();
+    }
+}
