@@ -20,8 +20,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
-/** Forwards to Ratis' gRPC transport. A candidate's own vote is on disk before it asks for other votes. Thread-safe. */
-record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard) implements RaftServerRpc {
+/**
+ * Forwards to Ratis' gRPC transport. A candidate's own vote is on disk before it asks for other votes, and a vote that
+ * must not count fails like that of an unreachable member. Thread-safe.
+ */
+record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard, JointElection jointElection) implements RaftServerRpc {
     /** @param server built with a {@link RaftTransport} */
     static GuardedRpc of(RaftServer server) {
         return (GuardedRpc) server.getServerRpc();
@@ -29,8 +32,17 @@ record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard) implements RaftServerR
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        guard.storeVote(guard.member(request.getServerRequest()));
-        return grpc.requestVote(request);
+        RaftServer.Division candidate = guard.member(request.getServerRequest());
+        guard.storeVote(candidate);
+        RequestVoteReplyProto reply = grpc.requestVote(request);
+        if (reply.getServerReply().getSuccess()) {
+            guard.rollbacks(candidate)
+                    .checkPeer(
+                            RaftPeerId.valueOf(reply.getServerReply().getReplyId()),
+                            reply.getLastEntry().getIndex());
+            jointElection.check(candidate, request, reply);
+        }
+        return reply;
     }
 
     @Override

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A vote counts every accepted entry, and a past leader's entries never overwrite its successor's.
  *   <li>Neither a resent entry nor a past leader undoes a later change of members.
  *   <li>The term and vote are on disk before a message that depends on them leaves.
+ *   <li>A member that has lost confirmed entries takes no part in any quorum.
  * </ul>
  */
 final class RaftGuard {
@@ -57,7 +58,10 @@ final class RaftGuard {
     /** Cached, because a server has only one Raft group in its lifetime. */
     private @Nullable VoteFile voteFile;
 
-    /** @param onFailure called if entries, or the term and vote, cannot be written */
+    private @Nullable RollbackDetector rollbacks;
+    private volatile boolean hasLostEntries;
+
+    /** @param onFailure called if entries, or the term and vote, cannot be written or were lost */
     RaftGuard(RaftServer server, Consumer<IOException> onFailure) {
         this.server = server;
         this.onFailure = onFailure;
@@ -103,6 +107,13 @@ final class RaftGuard {
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RaftServer.Division member = member(request.getServerRequest());
+        if (isRunning(member)) {
+            rollbacks(member)
+                    .checkPeer(
+                            RaftPeerId.valueOf(request.getServerRequest().getRequestorId()),
+                            request.getCandidateLastEntry().getIndex());
+        }
         RequestVoteReplyProto reply;
         appending.readLock().lock();
         try {
@@ -110,20 +121,37 @@ final class RaftGuard {
         } finally {
             appending.readLock().unlock();
         }
-        storeVote(member(request.getServerRequest()));
+        storeVote(member);
         return reply;
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        RaftServer.Division member = member(request.getServerRequest());
+        checkOwnLog(member, request);
         CompletableFuture<AppendEntriesReplyProto> reply =
                 request.getEntriesCount() == 0 ? server.appendEntriesAsync(request) : appendInOrder(request);
         if (reply.isCompletedExceptionally()) {
             return reply;
         }
-        RaftServer.Division member = member(request.getServerRequest());
         storeVote(member);
         long leaderTerm = request.getLeaderTerm();
         return reply.thenApply(unchecked -> checked(unchecked, leaderTerm, member));
+    }
+
+    private void checkOwnLog(RaftServer.Division member, AppendEntriesRequestProto request) throws IOException {
+        try {
+            if (isRunning(member)) {
+                RollbackDetector.checkOwnLog(member, request);
+            }
+        } catch (LostEntriesException e) {
+            hasLostEntries = true;
+            onFailure.accept(e);
+            throw e;
+        }
+    }
+
+    private static boolean isRunning(RaftServer.Division member) {
+        return member.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
     }
 
     /** Ratis confirms a resent entry at once if it is in memory, so each reply also waits for all earlier writes. */
@@ -153,7 +181,7 @@ final class RaftGuard {
 
     private static boolean isStoredBeforeConfiguration(TermIndex entry, RaftServer.Division member) {
         return entry.getIndex() < member.getRaftConf().getLogEntryIndex()
-                && member.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
+                && isRunning(member)
                 && member.getRaftLog().contains(entry);
     }
 
@@ -195,10 +223,17 @@ final class RaftGuard {
             throw new IllegalStateException(
                     "Raft entry " + reply.getMatchIndex() + " is not on disk yet; the leader must send it again");
         }
-        return reply;
+        // Ratis may report the leader's commit index for entries that still wait for the disk.
+        long commitIndex = member.getRaftLog().getLastCommittedIndex();
+        return reply.getFollowerCommit() > commitIndex
+                ? reply.toBuilder().setFollowerCommit(commitIndex).build()
+                : reply;
     }
 
     RaftServer.Division member(RaftRpcRequestProto request) throws IOException {
+        if (hasLostEntries) {
+            throw new IOException(server.getId() + " has lost confirmed entries, and is leaving its group");
+        }
         return server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
     }
 
@@ -208,6 +243,13 @@ final class RaftGuard {
         RaftStorageMetadata stored = member.getRaftStorage().getMetadataFile().getMetadata();
         // If Ratis has not written the current term, it has not announced a vote in that term either.
         voteFile(member).store(stored.getTerm() >= term ? stored : RaftStorageMetadata.valueOf(term, NO_VOTE));
+    }
+
+    synchronized RollbackDetector rollbacks(RaftServer.Division member) {
+        if (rollbacks == null) {
+            rollbacks = new RollbackDetector(member);
+        }
+        return rollbacks;
     }
 
     private synchronized VoteFile voteFile(RaftServer.Division member) throws IOException {

@@ -37,7 +37,7 @@ public final class RaftTransport {
      * changes to the parameters.
      *
      * @param identity the local TLS identity; null without inter-node TLS
-     * @param onFailure must stop replication, because a write has failed
+     * @param onFailure must stop replication, because a write has failed or was {@linkplain LostEntriesException lost}
      */
     public void register(
             RaftProperties properties,
@@ -89,11 +89,17 @@ public final class RaftTransport {
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
             var guard = new RaftGuard(server, onFailure);
-            return new GuardedRpc((GrpcServicesImpl) grpc.newRaftServerRpc(guard.guardedServer()), guard);
+            return new GuardedRpc(
+                    (GrpcServicesImpl) grpc.newRaftServerRpc(guard.guardedServer()),
+                    guard,
+                    new JointElection(identity));
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division member, LeaderState leader, FollowerInfo follower) {
+            RollbackDetector rollbacks =
+                    GuardedRpc.of(member.getRaftServer()).guard().rollbacks(member);
+            boolean unused = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
             return new FollowerAppender(
                     member, leader, follower, () -> versions.probe(member.getId(), follower.getPeer(), identity));
         }

@@ -126,6 +126,17 @@ public final class RatisNode {
         }
     }
 
+    /** Stores what the other members have confirmed, so that this node detects their rollback even after a restart. */
+    public void storeConfirmedIndexes() {
+        try {
+            if (isRunning()) {
+                GuardedRpc.of(required()).guard().rollbacks(division()).store();
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Failed to persist the confirmed indexes, retrying later", e);
+        }
+    }
+
     /** Bootstraps the Raft group on a server that is already listening. */
     public void bootstrap(RaftGroup group) throws IOException {
         groupId = group.getGroupId();

@@ -55,8 +55,9 @@ public interface ShardHost {
     ReplicaPlacement placement();
 
     /**
-     * Called when this node's replica has been reassigned to another node. The host must restart this shard's
-     * {@code ClusterNode}, and that restart deletes the local log. Must not block.
+     * Called when this node's replica has been reassigned to another node, or has got a new id. The host must restart
+     * this shard's {@code ClusterNode}, which may still be starting. That restart deletes the local log, or rejoins.
+     * Must not block.
      */
     void replaced();
 

@@ -157,9 +157,10 @@ public final class NodeStartup implements AutoCloseable {
      * @return false if a staged join was abandoned
      */
     private boolean startReplication() throws IOException {
+        boolean isJoining = membership.isJoining(); // the thread may begin another join, which the next start completes
         // start the thread first: during the join, the leader may request a catch-up or Ratis may need a restart
         loop.start();
-        if (membership.isJoining()) {
+        if (isJoining) {
             var bootstrap = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed());
             NodeMembership joining = membership.get();
             RaftGroup members =

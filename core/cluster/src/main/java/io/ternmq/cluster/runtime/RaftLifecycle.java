@@ -9,6 +9,7 @@ import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.LogStateMachine;
+import io.ternmq.cluster.raft.LostEntriesException;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.raft.RatisSupervisor;
 import io.ternmq.cluster.recovery.CatchUp;
@@ -147,11 +148,38 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     @Override
     public void failed(Throwable cause) {
-        if (state.suspend()) {
+        if (cause instanceof LostEntriesException lost) {
+            replica.execute(() -> rejoin(lost));
+        } else if (state.suspend()) {
             LOG.error("Cannot write the Raft log; replication is paused until writes succeed", cause);
             ratis.leave(); // after a failed write Ratis stops writing, but keeps buffering entries in memory
             replica.lost();
         }
+    }
+
+    /** Stores a new id, with which the next start joins. The commit log stays, because it has only committed entries. */
+    private void rejoin(LostEntriesException cause) {
+        if (state.isStopping() || replica.isFailed()) {
+            return;
+        }
+        LOG.error(
+                "{} is an older copy, or its disk has lost writes: {}. This node rejoins under a new id",
+                settings.directory(),
+                cause.getMessage());
+        NodeMembership known = membership.get();
+        try {
+            replica.closeRaft(ratis::close);
+            if (state.role().isJoining()) { // another thread is completing that join, and would store the old id
+                replica.fail("it has lost writes during its join. Start it with an empty data directory", cause);
+                return;
+            }
+            membership.beginJoin(known.group(), known.layout(), false);
+        } catch (IOException e) {
+            replica.fail("it could not store its new id", e);
+            return;
+        }
+        state.stop();
+        local.host().replaced();
     }
 
     @Override

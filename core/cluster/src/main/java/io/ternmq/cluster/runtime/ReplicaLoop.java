@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
     private static final long ROUND_MS = 100;
+    private static final long CONFIRMED_INDEXES_EVERY_MS = 1_000;
 
     private final LocalReplica local;
     private final RaftLifecycle raft;
@@ -40,6 +41,7 @@ public final class ReplicaLoop {
     private final Thread thread = new Thread(this::run, "tern-replica");
     private final EpochClock clock;
     private long membersStoredMs;
+    private long confirmedIndexesStoredMs;
 
     public ReplicaLoop(
             LocalReplica local,
@@ -90,11 +92,13 @@ public final class ReplicaLoop {
                 balanceLeaders();
                 local.disk().check(replica.isLeading());
                 repairLog();
-                if (!replica.isFailed()) {
+                if (!replica.isFailed() && !state.isStopping()) {
                     raft.supervise();
                     storeMembers();
+                    storeConfirmedIndexes();
                 }
             }
+            ratis.storeConfirmedIndexes();
             transfer.to(null);
             replica.close();
         } catch (IOException | RuntimeException | Error e) {
@@ -119,6 +123,14 @@ public final class ReplicaLoop {
         } catch (IOException | IllegalStateException e) {
             LOG.debug(
                     "Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full
+        }
+    }
+
+    private void storeConfirmedIndexes() {
+        long nowMs = clock.time();
+        if (Math.abs(nowMs - confirmedIndexesStoredMs) >= CONFIRMED_INDEXES_EVERY_MS) {
+            confirmedIndexesStoredMs = nowMs;
+            ratis.storeConfirmedIndexes();
         }
     }
 

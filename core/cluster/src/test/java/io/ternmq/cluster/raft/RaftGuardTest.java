@@ -171,6 +171,42 @@ class RaftGuardTest {
     }
 
     @Test
+    void aCandidateWithLessThanItHasConfirmedGetsNoVoteEvenAfterARestart() throws IOException {
+        var leader = new Leader(LEADER, 1);
+        leader.sendCommitIndex(CANDIDATE, 7);
+        leader.awaitAccepted();
+        follower.storeConfirmedIndexes();
+        close();
+        serve();
+
+        assertThatThrownBy(() -> requestVote(CANDIDATE, 2, 6)).hasMessageContaining("which it has confirmed");
+        assertThat(requestVote(CANDIDATE, 2, 7)).isTrue();
+    }
+
+    @Test
+    void aMemberThatLearnsOfItsLostEntriesReportsItAndNoLongerVotes() {
+        new Leader(LEADER, 1).sendCommitIndex(0, 7);
+
+        await().atMost(PATIENCE).until(() -> !group.failures().isEmpty());
+        assertThat(group.failures()).hasOnlyElementsOfType(LostEntriesException.class);
+        assertThatThrownBy(() -> requestVote(CANDIDATE, 2, 7)).hasMessageContaining("has lost confirmed entries");
+    }
+
+    @Test
+    void theReportedCommitIndexCoversOnlyEntriesOnDisk() {
+        hangDiskAfterFirstEntry();
+        var leader = new Leader(LEADER, 1);
+        leader.send(1, 1);
+
+        leader.requests.onNext(leader.request(2).setLeaderCommit(1).build());
+
+        assertThat(leader.heartbeat)
+                .succeedsWithin(PATIENCE)
+                .extracting(AppendEntriesReplyProto::getFollowerCommit)
+                .isEqualTo(0L);
+    }
+
+    @Test
     void aVoteIsRememberedAfterAFullDiskHasEmptiedTheFileOfRatis() throws IOException {
         assertThat(requestVote(CANDIDATE, 5, 0)).isTrue();
         close();
@@ -222,7 +258,7 @@ class RaftGuardTest {
     /** One stream of a leader. */
     private final class Leader implements StreamObserver<AppendEntriesReplyProto> {
         private final List<AppendEntriesReplyProto> replies = new CopyOnWriteArrayList<>();
-        private final CompletableFuture<Void> heartbeat = new CompletableFuture<>();
+        private final CompletableFuture<AppendEntriesReplyProto> heartbeat = new CompletableFuture<>();
         private final StreamObserver<AppendEntriesRequestProto> requests;
         private final int member;
         private final long term;
@@ -242,6 +278,13 @@ class RaftGuardTest {
                 request.setPreviousLog(TermIndexProto.newBuilder().setTerm(term).setIndex(firstIndex - 1));
             }
             return request;
+        }
+
+        void sendCommitIndex(int ofMember, long index) {
+            RaftPeer peer = group.group().getPeer(RaftTestGroup.id(ofMember));
+            requests.onNext(request(0)
+                    .addCommitInfos(ProtoUtils.toCommitInfoProto(peer, index))
+                    .build());
         }
 
         void sendConfiguration(long index, List<RaftPeer> members) {
@@ -281,7 +324,7 @@ class RaftGuardTest {
         @Override
         public void onNext(AppendEntriesReplyProto reply) {
             if (reply.getIsHearbeat()) {
-                heartbeat.complete(null);
+                heartbeat.complete(reply);
             } else {
                 replies.add(reply);
             }

@@ -43,7 +43,7 @@ final class RaftTestGroup implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Path directory;
-    private final long electionTimeoutMs;
+    private long electionTimeoutMs;
     private final List<NodeAddress> addresses;
     private final RaftGroup group;
     private final List<RatisNode> nodes = new ArrayList<>();
@@ -128,6 +128,13 @@ final class RaftTestGroup implements AutoCloseable {
 
     void serve(int number) throws IOException {
         node(number).serve(id(number), group);
+    }
+
+    /** Restarts a node. The timeout also applies to all later starts. */
+    void restart(int number, long newElectionTimeoutMs) throws IOException {
+        electionTimeoutMs = newElectionTimeoutMs;
+        node(number).close();
+        serve(number);
     }
 
     /** No Raft log is flushed until the result is completed. */

@@ -79,6 +79,10 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
     private final ShardAddition addition;
 
     private final PeerRecovery peerRecovery = new PeerRecovery();
+
+    /** Held while {@link #node} starts, because it may ask for its restart before then. */
+    private final Object starting = new Object();
+
     private volatile boolean isStarted;
     private volatile boolean closing;
     private volatile int replicationFactor = ReplicationFactor.NOT_STORED;
@@ -125,9 +129,11 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
         }
         boolean joined = false;
         try {
-            ClusterNode started = ClusterNode.start(config.cluster(), this, stopped, clock, nanoClock);
-            node = started;
-            peerRecovery.begin(started);
+            synchronized (starting) {
+                ClusterNode started = ClusterNode.start(config.cluster(), this, stopped, clock, nanoClock);
+                node = started;
+                peerRecovery.begin(started);
+            }
             ports.start();
             if (number() == 0) {
                 keys.start();
@@ -439,7 +445,13 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
 
     @Override
     public void replaced() {
-        Thread restart = new Thread(this::startWithoutLog, "tern-shard-restart");
+        Thread restart = new Thread(
+                () -> {
+                    synchronized (starting) {
+                        restartNode();
+                    }
+                },
+                "tern-shard-restart");
         restart.setDaemon(true);
         restart.start();
     }
@@ -448,7 +460,7 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
         return closing || stopped.getAsBoolean();
     }
 
-    private void startWithoutLog() {
+    private void restartNode() {
         startedNode().close();
         try {
             ClusterNode started = ClusterNode.start(config.cluster(), this, this::isStopped, clock, nanoClock);
@@ -458,7 +470,7 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
             }
         } catch (IOException | RuntimeException e) {
             if (!isStopped()) {
-                failed("it could not restart after the shard moved to other nodes", e);
+                failed("it could not restart after its membership in the shard changed", e);
             }
         }
     }

@@ -4,8 +4,10 @@ import static io.ternmq.server.cli.DocumentedCluster.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.DataFormat;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +64,45 @@ class ClusterRecoveryTest {
             cluster.transferTo(3);
             cluster.check();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void anOlderCopyOfADirectoryFormsNoQuorumWithALaggingNodeAndRejoinsUnderANewId() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 2)) {
+            cluster.follow("## Start a cluster");
+            cluster.check();
+            Path older = directory.resolve("older");
+            cluster.stop(3);
+            DocumentedCluster.copy(cluster.data(3), older);
+            cluster.restart(3).awaitReady();
+            cluster.check();
+            awaitAppliedIndex(cluster, 3);
+            cluster.stop(2);
+            cluster.send(1);
+            cluster.stop(3);
+            cluster.stop(1);
+            DocumentedCluster.erase(cluster.data(3));
+            DocumentedCluster.copy(older, cluster.data(3));
+
+            cluster.restart(2);
+            cluster.restart(3);
+            DocumentedCluster.patiently().during(Duration.ofSeconds(4)).until(() -> {
+                int unused = cluster.run("tern cluster remove " + address(1) + " --node " + address(2));
+                return cluster.output().contains("no leader: 2 of 3 nodes respond");
+            });
+            cluster.restart(1).awaitReady();
+
+            DocumentedCluster.patiently().until(() -> !id(cluster.data(3)).equals(id(older)));
+            cluster.transferTo(3);
+            cluster.check();
+        }
+    }
+
+    private static List<String> id(Path data) throws IOException {
+        return Files.readAllLines(data.resolve("cluster/node")).stream()
+                .filter(line -> line.startsWith("id="))
+                .toList();
     }
 
     @Test
