@@ -50,9 +50,13 @@ public final class MetadataReplicator {
         Catalog target = admin.shard().catalog();
         // Read before the changes below. If anything changes, the next call compares again.
         var current = new Compared(source, source.version(), target.version());
-        if (!current.equals(compared)
-                && attempt(
-                        "metadata", () -> apply(admin.shard(), MetadataSnapshot.of(source, target), this::attempt))) {
+        if (current.equals(compared)) {
+            return;
+        }
+        boolean isComplete =
+                attempt("metadata", () -> apply(admin.shard(), MetadataSnapshot.of(source, target), this::attempt));
+        isComplete &= attempt("retention of dead letters", () -> DeadLetterRetention.copyOnce(source, admin.shard()));
+        if (isComplete) {
             compared = current;
         }
     }

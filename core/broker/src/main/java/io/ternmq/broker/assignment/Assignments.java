@@ -9,6 +9,7 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -159,7 +160,13 @@ public final class Assignments {
     }
 
     private RequestMode mode(String topic, String group) {
-        String value = broker.catalog().setting(RequestMode.key(topic, group));
+        SettingKey key = RequestMode.key(topic, group);
+        String value = broker.catalog().setting(key);
+        if (value == null) { // the mode may have been set before this shard was added
+            value = broker.metadataShard()
+                    .map(shard -> shard.catalog().setting(key))
+                    .orElse(null);
+        }
         return value == null ? RequestMode.BY_OFFSET : RequestMode.decode(value);
     }
 

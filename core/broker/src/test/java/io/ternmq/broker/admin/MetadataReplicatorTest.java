@@ -9,6 +9,7 @@ import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.Progress;
@@ -116,6 +117,24 @@ class MetadataReplicatorTest {
         apply(remembering);
 
         assertThat(queueNo("orders")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewShardGetsTheRetentionOfDeadLettersOnce(boolean hasDeadLetters) {
+        TopicConfig plain = TopicTemplate.deadLetterTopic("billing");
+        var kept = new TopicConfig(plain.name(), 1, 1, plain.permission(), false, Map.of("retention.time", "90d"));
+        first.run(admin -> admin.topics().put(kept));
+        if (hasDeadLetters) {
+            put(second, plain.name(), 1);
+        }
+
+        replicate();
+        assertThat(topic(plain.name()).config()).isEqualTo(kept);
+
+        second.run(admin -> admin.topics().remove(plain.name()));
+        replicate();
+        assertThat(second.catalog().topic(plain.name())).isNull();
     }
 
     @Test
