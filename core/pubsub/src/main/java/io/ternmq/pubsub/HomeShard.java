@@ -132,8 +132,7 @@ final class HomeShard {
         Topic known = source.topic(name);
         return known == null
                 || TopicDirectory.id(known) < append.topicId()
-                || !MetadataReplicator.hasDeletedTopicsTo(
-                        catalog, source.deletedTopics().positionOf(name));
+                || !MetadataReplicator.hasDeletedTopicsTo(catalog, source.topicDeletedAt(name));
     }
 
     void apply(Client client, long writeEpoch, HomeChange change, Callback<HomeChange.HomeResult> callback) {

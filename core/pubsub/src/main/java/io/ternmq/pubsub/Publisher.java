@@ -101,7 +101,7 @@ public final class Publisher {
     }
 
     private long deletedAt(String topic) {
-        return context.catalog().deletedTopics().positionOf(topic);
+        return context.catalog().topicDeletedAt(topic);
     }
 
     /**

@@ -141,7 +141,16 @@ public final class Catalog {
                 memberRows.getOrDefault(group, Map.of()).values());
     }
 
-    /** Returns the recently deleted topics, including those recreated since. */
+    /** Returns the log position of the latest deletion of a topic of this name, or -1. It survives a restart. */
+    public long topicDeletedAt(String name) {
+        String stored = settings.get(new SettingKey(SettingKey.DELETED_TOPICS, name));
+        return Math.max(stored == null ? -1 : Long.parseLong(stored), deletedTopics.positionOf(name));
+    }
+
+    /**
+     * Returns the topics deleted since this replica's checkpoint, including those recreated since. Replicas differ in
+     * this, so use it only for leaders of an older version, which store nothing about their deletions.
+     */
     public Deletions deletedTopics() {
         return deletedTopics;
     }
