@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param directory the directory of the Raft log, with which the file is set aside
  */
 public record ConfirmedIndexFile(Path directory) {
-    public static final String NAME = "confirmed";
+    private static final String NAME = "confirmed";
     private static final Logger LOG = LoggerFactory.getLogger(ConfirmedIndexFile.class);
     private static final Pattern LINE = Pattern.compile("(\\S+) (\\d{1,18})\n");
 
