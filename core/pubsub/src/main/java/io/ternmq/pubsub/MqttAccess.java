@@ -59,6 +59,14 @@ public final class MqttAccess {
         return principal;
     }
 
+    /** Returns whether {@link #login} is expected to take the slow password hash. Does not block. */
+    public boolean needsPasswordHash(@Nullable String name, @Nullable String password) {
+        return name != null
+                && password != null
+                && !password.startsWith(AccessToken.PREFIX)
+                && authentication.needsPasswordHash(name);
+    }
+
     private Principal userOf(X509Certificate certificate) {
         String name = commonName(certificate);
         Principal user = authentication.currentPrincipal(name);

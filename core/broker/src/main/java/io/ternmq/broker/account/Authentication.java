@@ -160,6 +160,18 @@ public final class Authentication implements Authenticator {
         throw failed(from, name, digest, WRONG_PASSWORD);
     }
 
+    /** Returns whether a login with the user's right password would take the slow hash. Does not block. */
+    public boolean needsPasswordHash(String name) {
+        String text = isRequired() ? settings.apply(Account.key(name)) : null;
+        if (text == null) {
+            return false;
+        }
+        CachedUser user = cache.get(name);
+        return (user != null && user.text.equals(text))
+                ? user.account.passwordHash() != null && user.verifiedDigest.length == 0
+                : Account.parse(name, text).passwordHash() != null;
+    }
+
     @Override
     public ScramProof.Accepted byScram(HostAddress from, String name, ScramProof proof) {
         loginThrottle.admit(from, name);

@@ -10,6 +10,8 @@ import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
@@ -127,7 +129,12 @@ public final class SaslHandler {
         }
         var delay = new CompletableFuture<Boolean>();
         client.later(FAILURE_MS, () -> delay.complete(true));
-        var unused = threads.submit(() -> mechanism.evaluate(text(token)))
+        var unused = threads.submit(() -> {
+                    if (!client.isOpen()) {
+                        throw new RejectedException(ErrorCode.STOPPED, "the client has disconnected");
+                    }
+                    return mechanism.evaluate(text(token));
+                })
                 .whenComplete((step, failure) -> client.callerLoop()
                         .execute(() -> client.guard(() -> {
                             if (failure instanceof AdminException rejection) {

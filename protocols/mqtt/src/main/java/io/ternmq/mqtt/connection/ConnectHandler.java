@@ -10,6 +10,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** Handles one CONNECT: checks it, authenticates, opens the session, stores the will, and responds. */
 final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
@@ -96,7 +97,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
     /** Authenticates off the event loop, because checking a password is slow. */
     private void login() {
         X509Certificate certificate = client.certificate();
-        connections.pubSub().offload(() -> {
+        Supplier<Runnable> login = () -> {
             try {
                 Principal user = connections
                         .pubSub()
@@ -105,8 +106,19 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
                 return () -> openSession(user);
             } catch (RejectedException rejection) {
                 return () -> onRejected(rejection);
+            } catch (RuntimeException failure) {
+                return () -> {
+                    connections.warn(
+                            "login", "Cannot check the login from " + client.remoteAddress(), failure.toString());
+                    client.close();
+                };
             }
-        });
+        };
+        if (connections.pubSub().access().needsPasswordHash(packet.userName(), packet.password())) {
+            connections.passwords().add(client, login);
+        } else {
+            connections.pubSub().offload(login);
+        }
     }
 
     private void openSession(Principal user) {

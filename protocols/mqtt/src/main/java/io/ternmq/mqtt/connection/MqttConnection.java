@@ -44,7 +44,7 @@ final class MqttConnection implements SessionConnection {
     private final PacketReader reader;
     private final PacketWriter writer;
     private final MqttMembership membership;
-    private final long openedMs;
+    private long connectingSinceMs;
     private int ownBytes;
     private boolean isBorrowing;
     private HostAddress address;
@@ -76,8 +76,8 @@ final class MqttConnection implements SessionConnection {
         this.channel = channel;
         this.connections = connections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
-        this.openedMs = connections.pubSub().nowMs();
-        this.lastPacketMs = openedMs;
+        this.connectingSinceMs = connections.pubSub().nowMs();
+        this.lastPacketMs = connectingSinceMs;
         this.membership = new MqttMembership(connections, this);
     }
 
@@ -199,6 +199,10 @@ final class MqttConnection implements SessionConnection {
         connections.traffic().clientAccepted();
         markActive();
         reply(connAck);
+    }
+
+    boolean awaitsPasswordHash() {
+        return !isAccepted && connections.passwords().contains(this);
     }
 
     boolean isAccepted() {
@@ -445,8 +449,13 @@ final class MqttConnection implements SessionConnection {
             lastPacketMs = nowMs;
         }
         MqttConnectionLimits limits = connections.limits();
-        if (!isAccepted && nowMs - openedMs > limits.connectMs()) {
-            timedOut("mqtt.connect-timeout", "CONNECT: incomplete", limits.connectMs());
+        if (awaitsPasswordHash()) {
+            connectingSinceMs = nowMs; // The client would only come back to the end of the queue.
+        } else if (!isAccepted && nowMs - connectingSinceMs > limits.connectMs()) {
+            timedOut(
+                    "mqtt.connect-timeout",
+                    isAdmitted ? "CONNECT: not processed by this server" : "CONNECT: incomplete",
+                    limits.connectMs());
         } else if (keepAliveS > 0 && nowMs - lastPacketMs > keepAliveS * TIMEOUT_MS_PER_KEEP_ALIVE_S) {
             String see = keepAliveS == limits.keepAliveSMax() ? "; see mqtt.keep-alive-max" : "";
             reject(

@@ -45,6 +45,7 @@ public final class MqttConnections {
     private final MqttTraffic traffic = new MqttTraffic();
     private final SysTopics sys;
     private final Wills wills;
+    private final PasswordQueue<MqttConnection> passwords;
     private volatile MqttConnectionLimits limits;
     private int admittedCount;
     private boolean requestsWait;
@@ -62,6 +63,7 @@ public final class MqttConnections {
         this.memory = pubSub.memory();
         this.requests = memory.newCharge(MemoryUse.REQUESTS);
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
+        this.passwords = new PasswordQueue<>(pubSub::offload);
         this.sys = new SysTopics(this, pubSub, traffic);
         this.wills = new Wills(this, pubSub);
         wills.restore(limits.willGraceMs());
@@ -117,6 +119,10 @@ public final class MqttConnections {
     /** Call when an administrator has ended the client's session. */
     public void sessionDeleted(String clientId) {
         wills.sessionDeleted(clientId);
+    }
+
+    PasswordQueue<MqttConnection> passwords() {
+        return passwords;
     }
 
     Wills wills() {
@@ -183,6 +189,7 @@ public final class MqttConnections {
 
     void closed(MqttConnection connection) {
         if (open.remove(connection)) {
+            passwords.remove(connection);
             admittedCount -= connection.isAdmitted() ? 1 : 0;
             traffic.clients -= connection.isAccepted() ? 1 : 0;
             sys.update(connection, List.of());

@@ -37,6 +37,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     /** The bytes that a connection may keep buffered even when the memory budget is exceeded. */
     private static final int FREE_BUFFER_BYTES = 2 * 1024;
 
+    /** A DISCONNECT without properties. No PUBLISH is as short. */
+    private static final int DISCONNECT_BYTES_MAX = 4;
+
     private static final long RETRY_MS = 50;
 
     private final MqttConnections connections;
@@ -127,7 +130,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         isReading = true;
         boolean isPaused = true;
         try {
-            isPaused = handleBurst();
+            // Only a socket that is being read shows that its client has given up.
+            isPaused =
+                    handleBurst() && !(client.awaitsPasswordHash() && buffer.readableBytes() <= DISCONNECT_BYTES_MAX);
         } catch (PacketRejection rejection) {
             client.setOptions(decoder.options());
             client.reject(rejection.reason(), rejection.detail());
