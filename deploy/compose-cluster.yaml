@@ -11,30 +11,40 @@ x-node: &node
   stop_grace_period: 70s
   environment:
     TERN_HEAP: 256m
+    TERN_CLUSTER_SECRET_FILE: /secret/cluster.secret # for 'tern cluster'
+  depends_on:
+    secret: {condition: service_completed_successfully}
   mem_limit: 640m # the heap and 384 MB
 
 x-cluster: &cluster --cluster=ternmq-1:10911,ternmq-2:11911,ternmq-3:12911
+x-secret: &secret --set=cluster.secret-file=/secret/cluster.secret
 x-names: &names --set=http.host-names=ternmq-1,ternmq-2,ternmq-3
 
 # Each broker has a port of its own, which is the same inside and outside, since clients are told it.
 services:
+  secret: # generates the secret for mutual TLS between the nodes, once
+    image: ternmq
+    build: ..
+    entrypoint: [sh, -c, "umask 077; test -s cluster.secret || head -c 32 /dev/urandom | base64 > cluster.secret"]
+    volumes: ["secret:/data"]
   ternmq-1:
     <<: *node
-    command: [*cluster, *names, --advertise=ternmq-1, --set=broker.port=10911]
+    command: [*cluster, *secret, *names, --advertise=ternmq-1, --set=broker.port=10911]
     ports: ["127.0.0.1:9876:9876", "127.0.0.1:10911:10911", "127.0.0.1:8081:8081", "127.0.0.1:8080:8080"]
-    volumes: ["data-1:/data"]
+    volumes: ["data-1:/data", "secret:/secret:ro"]
   ternmq-2:
     <<: *node
-    command: [*cluster, *names, --advertise=ternmq-2, --set=broker.port=11911]
+    command: [*cluster, *secret, *names, --advertise=ternmq-2, --set=broker.port=11911]
     ports: ["127.0.0.1:9877:9876", "127.0.0.1:11911:11911", "127.0.0.1:8082:8081", "127.0.0.1:8090:8080"]
-    volumes: ["data-2:/data"]
+    volumes: ["data-2:/data", "secret:/secret:ro"]
   ternmq-3:
     <<: *node
-    command: [*cluster, *names, --advertise=ternmq-3, --set=broker.port=12911]
+    command: [*cluster, *secret, *names, --advertise=ternmq-3, --set=broker.port=12911]
     ports: ["127.0.0.1:9878:9876", "127.0.0.1:12911:12911", "127.0.0.1:8083:8081", "127.0.0.1:8100:8080"]
-    volumes: ["data-3:/data"]
+    volumes: ["data-3:/data", "secret:/secret:ro"]
 
 volumes:
+  secret:
   data-1:
   data-2:
   data-3:

@@ -13,6 +13,8 @@ shards: 1
 
 # A secret whose entry access.key encrypts users' secrets. Required for a cluster.
 keySecret: ""
+# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/cluster-tls.md.
+clusterSecret: ""
 
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
 settings: {}
@@ -51,7 +53,7 @@ podDisruptionBudget:
 updateGuard:
   enabled: true
 
-# Only other nodes may reach the inter-node ports, which trust every caller.
+# Only other nodes may reach the inter-node ports, which trust every caller unless clusterSecret is set.
 networkPolicy:
   enabled: true
 

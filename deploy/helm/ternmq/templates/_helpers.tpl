@@ -28,6 +28,10 @@
 {{- if not (contains "--set=cluster.nodes=" (toJson $running.spec.template.spec.containers)) -}}
 {{- fail (printf "replicas: a single server cannot become a cluster in a rolling update, because the new pods would wait for the old one forever. If it has users, put its /data/access.key into the secret %s. Then stop it with 'kubectl -n %s delete statefulset %s --cascade=foreground', which keeps its volume, and run this upgrade again" .Values.keySecret .Release.Namespace $name) -}}
 {{- end -}}
+{{- $hadSecret := contains "--set=cluster.secret-file=" (toJson $running.spec.template.spec.containers) -}}
+{{- if and .Values.clusterSecret (not $hadSecret) (ne (index .Values.settings "cluster.tls-mode" | toString | lower) "allowed") -}}
+{{- fail "clusterSecret: an updated pod could not reach the others. Upgrade three times, with the setting cluster.tls-mode at allowed, preferred and required" -}}
+{{- end -}}
 {{- $wasGuarded := dig "metadata" "annotations" "ternmq.io/update-guard" "" $running -}}
 {{- $ready := dig "status" "readyReplicas" 0 $running | int -}}
 {{- if and (not $wasGuarded) (include "ternmq.hasUpdateGuard" .) -}}
@@ -96,6 +100,9 @@ app.kubernetes.io/component: server
 {{- $nodes = append $nodes (printf "%s-%d.%s:10911" $name . $domain) -}}
 {{- end -}}
 {{- $_ := set $fixed "cluster.nodes" (join "," $nodes) -}}
+{{- if .Values.clusterSecret -}}
+{{- $_ := set $fixed "cluster.secret-file" "/etc/ternmq/cluster/cluster.secret" -}}
+{{- end -}}
 {{- end -}}
 {{- if .Values.keySecret -}}
 {{- $_ := set $fixed "access.key-file" "/etc/ternmq/key/access.key" -}}

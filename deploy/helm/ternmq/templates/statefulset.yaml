@@ -65,6 +65,9 @@ spec:
         {{- if $isCluster }}
         - {name: TERN_NODE, value: "$(POD).{{ $name }}-nodes.{{ .Release.Namespace }}.svc:10911"} # for 'tern cluster'
         {{- end }}
+        {{- if .Values.clusterSecret }}
+        - {name: TERN_CLUSTER_SECRET_FILE, value: /etc/ternmq/cluster/cluster.secret}
+        {{- end }}
         {{- range .Values.extraEnv }}
         - {{ toJson . }}
         {{- end }}
@@ -98,6 +101,9 @@ spec:
         {{- if .Values.keySecret }}
         - {name: key, mountPath: /etc/ternmq/key, readOnly: true}
         {{- end }}
+        {{- if .Values.clusterSecret }}
+        - {name: cluster-secret, mountPath: /etc/ternmq/cluster, readOnly: true}
+        {{- end }}
         {{- range .Values.extraVolumeMounts }}
         - {{ toJson . }}
         {{- end }}
@@ -105,6 +111,9 @@ spec:
       - {name: tmp, emptyDir: {}}
       {{- with .Values.keySecret }}
       - {name: key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+      {{- end }}
+      {{- with .Values.clusterSecret }}
+      - {name: cluster-secret, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
       {{- end }}
       {{- range .Values.extraVolumes }}
       - {{ toJson . }}

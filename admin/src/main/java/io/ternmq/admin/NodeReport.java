@@ -42,8 +42,19 @@ public record NodeReport(
     public record ProcessUse(
             long openFiles, long openFilesMax, int connectionsMax, long heapLiveBytes, long heapMaxBytes) {}
 
-    /** @param isRemotelyReachable whether the server listens on an address that other machines can reach */
-    public record Listener(String advertisedHost, int port, boolean isRemotelyReachable) {}
+    /**
+     * @param isRemotelyReachable whether the server listens on an address that other machines can reach
+     * @param authenticatesNodes whether the inter-node port requires mutual TLS; null without a cluster, or if unknown
+     */
+    public record Listener(
+            String advertisedHost,
+            int port,
+            boolean isRemotelyReachable,
+            @Nullable Boolean authenticatesNodes) {
+        public Listener(String advertisedHost, int port, boolean isRemotelyReachable) {
+            this(advertisedHost, port, isRemotelyReachable, null);
+        }
+    }
 
     /**
      * The first certificate to expire, among those in the file that a setting names.

@@ -60,7 +60,7 @@ public final class ServerOptions {
             defaultValue = "${env:TERN_CONFIG:-}",
             description =
                     "a server's configuration file: for its registry.* settings if --connect names a registry, and"
-                            + " for its cluster.tls-* settings in 'tern cluster' (default: $TERN_CONFIG)")
+                            + " for the nodes' TLS settings in 'tern cluster' (default: $TERN_CONFIG)")
     private String config = "";
 
     @Option(

@@ -16,6 +16,7 @@ import io.ternmq.server.settings.EngineSettings;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodeConfig;
 import io.ternmq.server.settings.NodePlan;
+import io.ternmq.server.settings.NodeTls;
 import io.ternmq.server.settings.RegistrationPlan;
 import io.ternmq.server.settings.ReplicaPlan;
 import io.ternmq.server.settings.ServerConfig;
@@ -78,9 +79,10 @@ public final class ClusteredServer implements AutoCloseable {
         this.config = config;
         this.stopped = stopped;
         this.brokerName = plan.firstShard().remoting().brokerName();
+        NodeTls.warnIfOpen(config);
         this.keys = new ClusterKeys(
                 plan.keys(),
-                config.cluster().identity() != null,
+                NodeTls.isRequired(config.settings()),
                 new KeyHolders(config.cluster().own(), shards));
         router.resize(config.cluster().shard().count(), this::newHandle);
         this.runtime = new NodeRuntime(

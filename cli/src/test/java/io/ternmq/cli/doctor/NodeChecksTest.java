@@ -63,6 +63,17 @@ class NodeChecksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, false, 1", "true, true, 0", "false, false, 0", "true, , 0"})
+    void warnsOfAnOpenInterNodePort(boolean isRemotelyReachable, Boolean authenticatesNodes, int warnings) {
+        var disk = new NodeReport.Disk("/data", "ext4", 5_000 * MIB, 10_000 * MIB, 64 * MIB, 1, 1, null);
+        var listener = new NodeReport.Listener("mq", 10911, isRemotelyReachable, authenticatesNodes);
+
+        assertThat(NodeChecks.of(new NodeReport("1", NOW, NOW, disk, null, listener, List.of())))
+                .filteredOn(finding -> finding.level() == Level.WARN)
+                .hasSize(warnings);
+    }
+
+    @ParameterizedTest
     @CsvSource({"25, 0, , OK", "27, 0, , WARN", "100, 168, , OK", "171, 168, , WARN", "1, 6, disk full, FAIL"})
     void judgesTheLastBackupByItsSchedule(long ageHours, long intervalHours, String failure, Level level) {
         Instant time = NOW.minus(Duration.ofHours(ageHours));

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
@@ -17,6 +18,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Generates a self-signed certificate for {@value #NAME} and the loopback address, with a P-256 key. This is enough for
@@ -37,12 +39,19 @@ final class SelfSigned {
     private SelfSigned() {}
 
     static ServerIdentity generate(long nowMs) throws GeneralSecurityException {
+        return generate(nowMs, key -> List.of(NAME));
+    }
+
+    /** @param commonNames returns the subject's common names for the generated key */
+    static ServerIdentity generate(long nowMs, Function<PublicKey, List<String>> commonNames)
+            throws GeneralSecurityException {
         SecureRandom random = new SecureRandom();
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         KeyPair pair = generator.generateKeyPair();
         byte[] algorithm = DerWriter.sequence(ecdsaWithSha256());
-        byte[] content = content(nowMs, new BigInteger(SERIAL_BITS, random), algorithm, pair);
+        byte[] content = content(
+                nowMs, new BigInteger(SERIAL_BITS, random), algorithm, pair, commonNames.apply(pair.getPublic()));
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(pair.getPrivate(), random);
         signature.update(content);
@@ -52,8 +61,11 @@ final class SelfSigned {
         return new ServerIdentity(List.of(certificate), pair.getPrivate(), List.of());
     }
 
-    private static byte[] content(long nowMs, BigInteger serial, byte[] algorithm, KeyPair pair) {
-        byte[] name = DerWriter.sequence(DerWriter.set(DerWriter.sequence(commonName(), DerWriter.text(NAME))));
+    private static byte[] content(
+            long nowMs, BigInteger serial, byte[] algorithm, KeyPair pair, List<String> commonNames) {
+        byte[] name = DerWriter.sequence(commonNames.stream()
+                .map(each -> DerWriter.set(DerWriter.sequence(commonName(), DerWriter.text(each))))
+                .toArray(byte[][]::new));
         return DerWriter.sequence(
                 DerWriter.tagged(0, DerWriter.integer(BigInteger.valueOf(VERSION_3))),
                 DerWriter.integer(serial),

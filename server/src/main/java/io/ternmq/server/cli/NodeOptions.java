@@ -5,8 +5,9 @@ import io.ternmq.cli.ServerOptions;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeTlsMode;
 import io.ternmq.cluster.control.ShardsControl;
-import io.ternmq.server.settings.NodeConfig;
+import io.ternmq.server.settings.NodeTls;
 import io.ternmq.server.settings.SettingsReader;
 import java.io.IOException;
 import java.util.Objects;
@@ -64,9 +65,13 @@ final class NodeOptions {
     }
 
     private @Nullable NodeIdentity identity() {
-        return server.configFile()
-                .map(file -> NodeConfig.identity(new SettingsReader().file(file).settings()))
-                .orElse(null);
+        var settings = new SettingsReader();
+        server.configFile().ifPresent(settings::file);
+        NodeIdentity configured = NodeTls.identity(settings.settings());
+        String secretFile = System.getenv("TERN_CLUSTER_SECRET_FILE");
+        return configured != null || secretFile == null || secretFile.isEmpty()
+                ? configured
+                : NodeTls.ofSecret(secretFile, NodeTlsMode.REQUIRED);
     }
 
     static NodeAddress address(String name, String text) {

@@ -4,13 +4,16 @@ import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.NodeReport.CertificateExpiry;
 import io.ternmq.cli.text.Redaction;
 import io.ternmq.pem.Pem;
+import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.ListenAddress;
 import io.ternmq.server.settings.LiveSettings;
+import io.ternmq.server.settings.NodeTls;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.Version;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -52,10 +55,12 @@ public final class NodeInspector {
         NodeReport.ProcessUse use = isServer ? JvmState.use(config.get(ServerSetting.CONNECTIONS_MAX)) : null;
         InetAddress listen = ListenAddress.of(config.get(ServerSetting.HOST));
         String advertise = config.get(ServerSetting.ADVERTISE);
+        boolean isNode = Files.exists(DataDirectory.cluster(Path.of(config.get(ServerSetting.DATA_DIR))));
         var listener = new NodeReport.Listener(
                 advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise,
                 config.get(ServerSetting.BROKER_PORT),
-                !listen.isLoopbackAddress());
+                !listen.isLoopbackAddress(),
+                isNode ? NodeTls.isRequired(config) : null);
         List<CertificateExpiry> certificates = ServerSetting.all().stream()
                 .filter(setting ->
                         setting.key().endsWith("certificate") || setting.key().endsWith("authorities"))

@@ -3,10 +3,7 @@ package io.ternmq.server.settings;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
-import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.config.ShardSpec;
-import io.ternmq.tls.ServerTls;
-import io.ternmq.tls.TlsFiles;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -14,8 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's configuration for one shard of its cluster.
@@ -61,7 +56,7 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
                 DataDirectory.cluster(data),
                 DataDirectory.shard(data),
                 ports(serverConfig),
-                identity(serverConfig),
+                NodeTls.identity(serverConfig),
                 serverConfig.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 shard,
                 serverConfig.get(ServerSetting.NODE_ZONE));
@@ -117,37 +112,6 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
             ports.addAll(mqtt.ports());
         }
         return List.copyOf(ports);
-    }
-
-    /**
-     * Returns the TLS identity with which this node authenticates to its peers, or null if none is configured.
-     *
-     * @throws SettingException if the configuration is incomplete or the files do not match
-     */
-    public static @Nullable NodeIdentity identity(ServerConfig serverConfig) {
-        List<Setting<String>> required = List.of(
-                ServerSetting.CLUSTER_TLS_CERTIFICATE,
-                ServerSetting.CLUSTER_TLS_KEY,
-                ServerSetting.CLUSTER_TLS_AUTHORITIES);
-        List<String> files = required.stream().map(serverConfig::get).toList();
-        if (files.stream().allMatch(String::isEmpty)) {
-            return null;
-        }
-        int missing = files.indexOf("");
-        if (missing >= 0) {
-            throw new SettingException(required.get(missing).key()
-                    + ": '' (expected: a file path, since other cluster.tls-* settings are set)");
-        }
-        var identity = new NodeIdentity(Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2)));
-        try {
-            var unused = new ServerTls(
-                    Optional.of(
-                            new TlsFiles(identity.certificate(), identity.key(), Optional.of(identity.authorities()))),
-                    true);
-        } catch (IllegalArgumentException e) {
-            throw new SettingException("cluster.tls-*: " + e.getMessage());
-        }
-        return identity;
     }
 
     private static List<NodeAddress> addresses(ServerConfig serverConfig, Setting<String> setting) {

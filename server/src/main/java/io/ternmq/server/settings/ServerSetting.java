@@ -3,6 +3,7 @@ package io.ternmq.server.settings;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.cli.text.ValueType;
+import io.ternmq.cluster.config.NodeTlsMode;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.access.AccessMode;
@@ -476,6 +477,21 @@ public final class ServerSetting {
             Quantity.time(SECOND_MS, HOUR_MS),
             "30s",
             "With several shards: how long a node must be in sync before leadership is rebalanced to it.");
+
+    public static final Setting<String> CLUSTER_SECRET_FILE = define(
+            "cluster.secret-file",
+            Text.file().orEmpty(),
+            "",
+            "File with a secret that all nodes share, as from 'openssl rand -base64 32'. If set, nodes use mutual "
+                    + "TLS and reject peers without the secret. A second line holds the next secret during a rotation. "
+                    + "Read at startup.");
+
+    public static final Setting<NodeTlsMode> CLUSTER_TLS_MODE = define(
+            "cluster.tls-mode",
+            new OneOf<>(NodeTlsMode.class),
+            "required",
+            "With cluster.secret-file or cluster.tls-certificate: the steps that turn on TLS in a running cluster. "
+                    + "allowed: accept TLS and plain text. preferred: also connect with TLS. required: accept only TLS.");
 
     public static final Setting<String> CLUSTER_TLS_CERTIFICATE = define(
             "cluster.tls-certificate",

@@ -1,22 +1,42 @@
 package io.ternmq.cluster.config;
 
 import java.nio.file.Path;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 
-/**
- * The mutual TLS identity for inter-node traffic. All files are PEM and are read at startup.
- *
- * @param certificate this node's certificate, valid for its advertised address
- * @param key the unencrypted PKCS#8 private key
- * @param authorities the CA certificates; they must issue certificates to this cluster's nodes only
- */
-public record NodeIdentity(Path certificate, Path key, Path authorities) {
+/** The mutual TLS identity for inter-node traffic. */
+public record NodeIdentity(GrpcTlsConfig tls, NodeTlsMode mode) {
+    /**
+     * Creates an identity from PEM files.
+     *
+     * @param certificate this node's certificate, valid for its advertised address
+     * @param key the unencrypted PKCS#8 private key
+     * @param authorities the CA certificates; they must issue certificates to this cluster's nodes only
+     */
+    public NodeIdentity(Path certificate, Path key, Path authorities, NodeTlsMode mode) {
+        this(new GrpcTlsConfig(key.toFile(), certificate.toFile(), authorities.toFile(), true), mode);
+    }
+
+    public NodeIdentity(KeyManager keys, TrustManager trust, NodeTlsMode mode) {
+        this(new GrpcTlsConfig(keys, trust, true), mode);
+    }
+
+    public boolean connectsWithTls() {
+        return mode != NodeTlsMode.ALLOWED;
+    }
+
+    public boolean requiresTls() {
+        return mode == NodeTlsMode.REQUIRED;
+    }
+
     public Parameters parameters() {
         var parameters = new Parameters();
-        GrpcConfigKeys.TLS.setConf(
-                parameters, new GrpcTlsConfig(key.toFile(), certificate.toFile(), authorities.toFile(), true));
+        if (connectsWithTls()) {
+            GrpcConfigKeys.TLS.setConf(parameters, tls);
+        }
         return parameters;
     }
 }

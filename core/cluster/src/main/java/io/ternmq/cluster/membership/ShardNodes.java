@@ -7,12 +7,14 @@ import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.Peers;
 import java.io.IOException;
 import java.io.StringReader;
+import java.net.ConnectException;
 import java.util.List;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,15 @@ public final class ShardNodes {
         return null;
     }
 
+    /** A port that accepts the connection and then closes it usually disagrees about TLS. */
+    private static String hint(StatusRuntimeException failure) {
+        boolean wasConnected = failure.getStatus().getCode() == Status.Code.UNAVAILABLE
+                && !(failure.getCause() instanceof ConnectException);
+        return wasConnected
+                ? "; check that both sides have the same cluster.secret-file or cluster.tls-* settings"
+                : "";
+    }
+
     /** @return null when the node belongs to no Raft group */
     static @Nullable GroupInfoReply localGroupInfo(NodeAddress node, @Nullable NodeIdentity identity, long timeoutMs)
             throws IOException {
@@ -63,7 +74,7 @@ public final class ShardNodes {
         } catch (StatusRuntimeException e) {
             throw new IOException(
                     "no cluster node responds at " + node + " (inter-node port "
-                            + node.peerAddress().port() + "): " + e.getStatus().getCode(),
+                            + node.peerAddress().port() + "): " + e.getStatus().getCode() + hint(e),
                     e);
         }
     }

@@ -2,7 +2,6 @@ package io.ternmq.cluster.rpc;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -19,8 +18,8 @@ public final class PeerChannels {
     public static NettyChannelBuilder builder(NodeAddress node, @Nullable NodeIdentity identity) {
         NodeAddress peerAddress = node.peerAddress();
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peerAddress.host(), peerAddress.port());
-        return identity == null
+        return identity == null || !identity.connectsWithTls()
                 ? builder.negotiationType(NegotiationType.PLAINTEXT)
-                : builder.sslContext(GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(identity.parameters())));
+                : builder.sslContext(GrpcUtil.buildSslContextForClient(identity.tls()));
     }
 }

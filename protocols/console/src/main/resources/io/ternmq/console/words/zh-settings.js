@@ -72,6 +72,8 @@ export default {
   'cluster.replicas': '新集群的副本数：存储每个分片的节点数，最多为全部节点。其他节点为该分片的客户端做代理。所有节点必须一致；数据目录已属于某个集群时忽略。可用 tern cluster set-replicas 修改。',
   'node.zone': '本节点所在的可用区或机架。集群把每个分片的副本分散到各可用区，Follower 优先服务同一可用区的消费者。Kafka 客户端将其视为 Broker 的 rack。',
   'cluster.balance-delay': '有多个分片时，节点保持同步多久之后才把 Leader 重新均衡给它。',
+  'cluster.secret-file': '所有节点共享的密钥文件，可用 openssl rand -base64 32 生成。设置后，节点之间使用双向 TLS，并拒绝没有该密钥的对端。轮换期间第二行存放新密钥。启动时读取。',
+  'cluster.tls-mode': '与 cluster.secret-file 或 cluster.tls-certificate 配合，在运行中的集群上分步开启 TLS。allowed：接受 TLS 和明文。preferred：同时用 TLS 发起连接。required：只接受 TLS。',
   'cluster.tls-certificate': '本节点证书的 PEM 文件，须针对本节点地址签发。设置后，节点之间使用双向 TLS，并拒绝没有可信证书的对端。启动时读取。',
   'cluster.tls-key': 'cluster.tls-certificate 的私钥文件，PEM（PKCS#8）格式，不带密码。',
   'cluster.tls-authorities': '本集群节点所用 CA 证书的 PEM 文件。该 CA 签发的任何证书都能读取和修改集群，因此请使用专用 CA。',

@@ -289,7 +289,7 @@ class ClusterFailoverTest {
 
     @Test
     void withTheDocumentedCertificatesNodesShareTheKeyAlsoWithOneThatJoins() throws Exception {
-        String script = String.join("\n", documented("## TLS between nodes"))
+        String script = String.join("\n", documented("## Your own certificates"))
                 .replace("10.0.0.1 10.0.0.2 10.0.0.3", "127.0.0.1");
         Programs.assumeInstalled("openssl");
         Process openssl = new ProcessBuilder("bash", "-ec", script)

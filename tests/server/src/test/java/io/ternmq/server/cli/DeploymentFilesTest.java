@@ -33,6 +33,9 @@ class DeploymentFilesTest {
             Map<?, ?> services = map(documents(FOLDER.resolve(file)).get(0), "services");
             assertThat(services).isNotEmpty();
             for (Object service : services.values()) {
+                if (map(service).containsKey("entrypoint")) {
+                    continue; // not a server
+                }
                 ServerConfig serverConfig = settings(list(service, "command"));
                 assertThat(portsForClients(serverConfig))
                         .as(file)

@@ -62,7 +62,7 @@ final class DocumentedCluster implements AutoCloseable {
 
     /** @return the lines of the first command block after this text */
     static List<String> documented(String text) throws IOException {
-        String docs = Files.readString(DOCS);
+        String docs = Files.readString(DOCS) + Files.readString(DOCS.resolveSibling("cluster-tls.md"));
         assertThat(docs).contains(text);
         int begin = docs.indexOf("```bash\n", docs.indexOf(text)) + "```bash\n".length();
         return docs.substring(begin, docs.indexOf("```", begin)).lines().toList();

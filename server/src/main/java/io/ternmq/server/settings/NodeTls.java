@@ -1,0 +1,96 @@
+package io.ternmq.server.settings;
+
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeTlsMode;
+import io.ternmq.tls.ServerTls;
+import io.ternmq.tls.SharedSecretTls;
+import io.ternmq.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the settings for mutual TLS between nodes. */
+public final class NodeTls {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+
+    private NodeTls() {}
+
+    public static void warnIfOpen(NodeConfig node) {
+        if (!isRequired(node.settings()) && !ListenAddress.of(node.listenHost()).isLoopbackAddress()) {
+            LOG.warn(
+                    "Anyone who can reach the inter-node port {} can read messages and change the cluster. Set "
+                            + "cluster.secret-file, and end with cluster.tls-mode=required; see docs/cluster-tls.md",
+                    node.cluster().own().peerAddress());
+        }
+    }
+
+    /** Returns whether the inter-node port rejects callers that are not nodes of this cluster. */
+    public static boolean isRequired(ServerConfig config) {
+        boolean hasCredentials = !config.get(ServerSetting.CLUSTER_SECRET_FILE).isEmpty()
+                || !config.get(ServerSetting.CLUSTER_TLS_CERTIFICATE).isEmpty();
+        return hasCredentials && config.get(ServerSetting.CLUSTER_TLS_MODE) == NodeTlsMode.REQUIRED;
+    }
+
+    /**
+     * Returns the TLS identity with which this node authenticates to its peers, or null if none is configured.
+     *
+     * @throws SettingException if the configuration is incomplete or the files do not match
+     */
+    public static @Nullable NodeIdentity identity(ServerConfig serverConfig) {
+        List<Setting<String>> required = List.of(
+                ServerSetting.CLUSTER_TLS_CERTIFICATE,
+                ServerSetting.CLUSTER_TLS_KEY,
+                ServerSetting.CLUSTER_TLS_AUTHORITIES);
+        List<String> files = required.stream().map(serverConfig::get).toList();
+        NodeTlsMode mode = serverConfig.get(ServerSetting.CLUSTER_TLS_MODE);
+        String secretFile = serverConfig.get(ServerSetting.CLUSTER_SECRET_FILE);
+        boolean hasCertificate = !files.stream().allMatch(String::isEmpty);
+        if (!secretFile.isEmpty()) {
+            if (hasCertificate) {
+                throw new SettingException(
+                        "cluster.secret-file, cluster.tls-*: both are set (expected: a secret or certificates)");
+            }
+            return ofSecret(secretFile, mode);
+        }
+        if (!hasCertificate) {
+            var given = serverConfig.rawValue(ServerSetting.CLUSTER_TLS_MODE);
+            if (!given.source().equals("default")) {
+                throw new SettingException("cluster.tls-mode: '" + given.text()
+                        + "' (expected: only with cluster.secret-file or cluster.tls-certificate)");
+            }
+            return null;
+        }
+        int missing = files.indexOf("");
+        if (missing >= 0) {
+            throw new SettingException(required.get(missing).key()
+                    + ": '' (expected: a file path, since other cluster.tls-* settings are set)");
+        }
+        Path certificate = Path.of(files.get(0));
+        Path key = Path.of(files.get(1));
+        Path authorities = Path.of(files.get(2));
+        try {
+            var unused = new ServerTls(Optional.of(new TlsFiles(certificate, key, Optional.of(authorities))), true);
+        } catch (IllegalArgumentException e) {
+            throw new SettingException("cluster.tls-*: " + e.getMessage());
+        }
+        return new NodeIdentity(certificate, key, authorities, mode);
+    }
+
+    /** @throws SettingException if the file is unreadable or invalid */
+    public static NodeIdentity ofSecret(String file, NodeTlsMode mode) {
+        String setting = ServerSetting.CLUSTER_SECRET_FILE.key() + ": '" + file + "'";
+        try {
+            SharedSecretTls secret = SharedSecretTls.read(Path.of(file));
+            return new NodeIdentity(secret.newKeyManager(), secret, mode);
+        } catch (IOException e) {
+            throw new SettingException(setting + " (expected: a readable file): " + e);
+        } catch (GeneralSecurityException e) {
+            throw new SettingException(setting + ": " + e.getMessage());
+        }
+    }
+}
