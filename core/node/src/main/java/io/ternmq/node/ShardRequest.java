@@ -2,6 +2,7 @@ package io.ternmq.node;
 
 import io.ternmq.broker.request.Client;
 import io.ternmq.protocol.request.Callback;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that runs at a shard's leader. To be sent to another node, it must be a {@linkplain Node#register
@@ -27,6 +28,14 @@ public interface ShardRequest<R> {
      */
     default boolean changesCatalog() {
         return false;
+    }
+
+    /**
+     * Returns the result that a forwarding node gives its caller if it has no memory for the messages of this one. The
+     * caller then requests them again. Returns null if the result has no such messages.
+     */
+    default @Nullable R withoutMessages(R result) {
+        return null;
     }
 
     /** Returns whether the result holds something, such as leases, that {@link #onUndelivered} must release. */

@@ -94,7 +94,8 @@ public final class GrpcServer implements AutoCloseable {
         this.sendRate = settings.sendRate();
         this.connectionsMax = settings.limits().connectionsMax();
         this.memory = new MemoryLimit(
-                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), node.memory());
+                        settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), node.memory())
+                .within(node.memory().budget().outbound());
         this.settings = settings;
         this.node = node;
         RateLimitedLog warnings = new RateLimitedLog(LOG, node.clock());

@@ -7,6 +7,7 @@ import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecord;
@@ -29,6 +30,7 @@ import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.FoundRecord;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,8 +301,34 @@ public final class ConsumeService {
     /**
      * Reads on a reader thread. Returns false if the readers' task queue is full, in which case the request has been
      * rejected.
+     *
+     * @param readBytes the size of what was read, which is charged to the client until its event loop takes over
+     * @param withoutMemory runs instead of the read if the reads queued before it have used up the memory
      */
     boolean readOnReaderThread(
+            Client client,
+            Function<ReadScratch, Completion> reading,
+            LongSupplier readBytes,
+            Completion withoutMemory,
+            Completion failed,
+            Callback<?> callback) {
+        MemoryLimit.Share memory = client.memory();
+        Function<ReadScratch, Completion> charged = scratch -> {
+            if (memory.isExhausted()) {
+                return withoutMemory;
+            }
+            Completion next = reading.apply(scratch);
+            long bytes = readBytes.getAsLong();
+            memory.hold(bytes);
+            return () -> {
+                memory.release(bytes);
+                next.finish();
+            };
+        };
+        return readOnReaderThread(client, charged, failed, callback);
+    }
+
+    private boolean readOnReaderThread(
             Client client, Function<ReadScratch, Completion> reading, Completion failed, Callback<?> callback) {
         boolean accepted = broker.readers().submit(client.replies(), reading, failed);
         if (!accepted) {

@@ -66,6 +66,7 @@ final class ReadJob {
     private ReadLimits limits;
     private long offset;
     private int bytesExpected;
+    private long readBytes;
     private boolean waited;
     private long deadlineMs;
 
@@ -280,8 +281,8 @@ final class ReadJob {
     }
 
     private void readOnReaderThread() {
-        boolean unused =
-                consumeService.readOnReaderThread(client, scratch -> read(scratch, false), this::failed, response);
+        boolean unused = consumeService.readOnReaderThread(
+                client, scratch -> read(scratch, false), () -> readBytes, this::start, this::failed, response);
     }
 
     /**
@@ -328,6 +329,7 @@ final class ReadJob {
         try {
             FirstStoreTimeSink oldest = new FirstStoreTimeSink(response.begin(bytesExpected, onEventLoop));
             ReadResult result = read(oldest, scratch);
+            readBytes = result.bytes();
             completed = true;
             return response.needsReaderThread() ? this::readOnReaderThread : () -> onRead(result, oldest.storedMs());
         } finally {

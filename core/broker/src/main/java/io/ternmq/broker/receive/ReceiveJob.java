@@ -146,11 +146,16 @@ final class ReceiveJob {
         } else if (!isAwaited()) {
             returned(poll).releaseAll(0);
         } else if (!client.isReady() || !client.memory().hasCapacity()) {
-            returned(poll).releaseAll(0); // this client is too slow, so let other clients lease the messages
-            start();
+            releaseAndRetry(poll);
         } else if (isReadable(poll)) {
             read(poll);
         }
+    }
+
+    /** This client cannot take the messages now, so other clients may lease them. */
+    private void releaseAndRetry(ReceiveLongPoll poll) {
+        returned(poll).releaseAll(0);
+        start();
     }
 
     /**
@@ -192,7 +197,12 @@ final class ReceiveJob {
 
     private void readOnReaderThread(ReceiveLongPoll poll) {
         if (!consumeService.readOnReaderThread(
-                client, scratch -> read(poll, scratch, false), () -> failed(poll), response)) {
+                client,
+                scratch -> read(poll, scratch, false),
+                response::bytes,
+                () -> releaseAndRetry(poll),
+                () -> failed(poll),
+                response)) {
             returned(poll).releaseAll(RELEASE_DELAY_MS);
         }
     }

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.ternmq.protocol.limit.OutboundMemory;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.net.WriteProgress;
@@ -55,6 +56,7 @@ public final class LeaderProxy implements AutoCloseable {
     private final Supplier<@Nullable ServingNode> leader;
     private final BooleanSupplier expectsLeader;
     private final EventLoops loops;
+    private final OutboundMemory memory;
     private final List<Socket> reserved = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
     private boolean isListening;
@@ -91,11 +93,13 @@ public final class LeaderProxy implements AutoCloseable {
      */
     public LeaderProxy(
             EventLoops loops,
+            OutboundMemory memory,
             String host,
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,
             BooleanSupplier expectsLeader) {
         this.loops = loops;
+        this.memory = memory;
         this.host = host;
         this.ports = ports;
         this.leader = leader;
@@ -269,6 +273,7 @@ public final class LeaderProxy implements AutoCloseable {
                 .channel(client.getClass())
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new WindowedReads(memory))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(node.host(), port)
@@ -296,7 +301,7 @@ public final class LeaderProxy implements AutoCloseable {
             var unused = server.close();
             return;
         }
-        var pair = new ProxyConnection(client, server, node.relayKey());
+        var pair = new ProxyConnection(client, server, node.relayKey(), memory);
         proxied.put(pair, node);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
         // Check the leader after registering the connection, so that any later leader change closes the connection.

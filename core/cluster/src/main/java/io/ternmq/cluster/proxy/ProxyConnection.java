@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.ternmq.protocol.limit.OutboundMemory;
 
 /**
  * Proxies a client connection to the leader, with back-pressure in both directions. Closing one side closes the other.
@@ -14,6 +15,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 final class ProxyConnection {
     private final Channel client;
     private final Channel server;
+    private final OutboundMemory memory;
     /** The client has sent data and no response has arrived since. */
     private boolean isAwaitingResponse;
 
@@ -22,7 +24,8 @@ final class ProxyConnection {
     /** The key for the {@link RelayHeader}; 0 once that is written, or if the leader takes none. */
     private long relayKey;
 
-    ProxyConnection(Channel client, Channel server, long relayKey) {
+    ProxyConnection(Channel client, Channel server, long relayKey, OutboundMemory memory) {
+        this.memory = memory;
         this.relayKey = relayKey;
         this.client = client;
         this.server = server;
@@ -85,7 +88,10 @@ final class ProxyConnection {
             if (isFromClient) {
                 writeHeader();
             }
+            int heldBytes = isFromClient ? 0 : ((ByteBuf) bytes).capacity();
+            memory.add(heldBytes);
             other.writeAndFlush(bytes).addListener((ChannelFutureListener) written -> {
+                memory.add(-heldBytes);
                 if (written.isSuccess()) {
                     context.channel().read();
                     onForwarded(isFromClient);

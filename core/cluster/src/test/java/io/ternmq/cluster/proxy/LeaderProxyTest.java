@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.fixtures.FreePorts;
+import io.ternmq.protocol.limit.OutboundMemory;
 import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -47,7 +48,8 @@ class LeaderProxyTest {
     void open() throws IOException {
         serving = listen(0);
         port = FreePorts.take();
-        leaderProxy = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get);
+        leaderProxy = new LeaderProxy(
+                LOOPS, new OutboundMemory(1 << 20), HOST, List.of(port), leader::get, expectsLeader::get);
         leaderProxy.listen();
     }
 
@@ -226,7 +228,8 @@ class LeaderProxyTest {
     void aReservedPortCannotBeBoundAndRefusesClients() throws IOException {
         leaderProxy.reserve();
         assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
-        try (var other = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get)) {
+        try (var other = new LeaderProxy(
+                LOOPS, new OutboundMemory(1 << 20), HOST, List.of(port), leader::get, expectsLeader::get)) {
             leaderProxy.listen();
             assertThatThrownBy(other::reserve).hasMessageContaining(HOST + ":" + port + " cannot be listened on");
         }

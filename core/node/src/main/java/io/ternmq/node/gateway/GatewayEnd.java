@@ -6,11 +6,13 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.limit.OutboundMemory;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import java.net.ConnectException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,10 @@ final class GatewayEnd extends TunnelEnd {
 
     private static final long BUSY_RETRY_MS = 20;
 
+    /** What all idle tunnels together may request, since one message can wake them all before any of them can pause. */
+    private static final int IDLE_BYTES_MAX = 8 << 20;
+
+    private final AtomicInteger tunnelCount;
     private final ShardHandle shard;
     private final Caller caller;
     private final GatewayRequest.ConnectGateway open;
@@ -33,13 +39,18 @@ final class GatewayEnd extends TunnelEnd {
     private volatile boolean isConnected;
     private boolean isReceiving;
     private boolean isSending;
+    private long waitingBytes;
 
-    /** @param caller has the client's address, and the event loop that this channel will be registered with */
-    GatewayEnd(ShardHandle shard, Caller caller, GatewayRequest.ConnectGateway open) {
+    /**
+     * @param caller has the client's address and memory, and the event loop of this channel
+     * @param tunnelCount counts the connected tunnels of this node
+     */
+    GatewayEnd(ShardHandle shard, Caller caller, GatewayRequest.ConnectGateway open, AtomicInteger tunnelCount) {
         super(caller.address().toSocketAddress());
         this.shard = shard;
         this.caller = caller;
         this.open = open;
+        this.tunnelCount = tunnelCount;
     }
 
     @Override
@@ -51,6 +62,7 @@ final class GatewayEnd extends TunnelEnd {
         call(open, isAccepted -> {
             if (isAccepted) {
                 isConnected = true;
+                tunnelCount.incrementAndGet();
                 promise.trySuccess();
                 pipeline().fireChannelActive();
             } else {
@@ -63,12 +75,23 @@ final class GatewayEnd extends TunnelEnd {
     protected void doBeginRead() {
         if (isConnected && !isReceiving) {
             isReceiving = true;
-            call(new GatewayRequest.ReceiveAtGateway(open.id()), bytes -> {
+            receive();
+        }
+    }
+
+    private void receive() {
+        if (isOpen() && caller.memory().isExhausted()) {
+            caller.later(BUSY_RETRY_MS, this::receive);
+        } else {
+            long idleBytes = Math.max(OutboundMemory.WINDOW_BYTES_MIN, IDLE_BYTES_MAX / Math.max(1, tunnelCount.get()));
+            int bytesMax = (int) Math.min(CHUNK_BYTES_MAX, Math.max(idleBytes, waitingBytes));
+            call(new TunnelRequest.ReadTunnel(open.id(), bytesMax), chunk -> {
+                waitingBytes = chunk.waitingBytes();
                 isReceiving = false;
-                if (bytes.length == 0) {
+                if (chunk.bytes().length == 0) {
                     abort();
                 } else {
-                    deliver(bytes);
+                    deliver(chunk.bytes());
                 }
             });
         }
@@ -109,7 +132,7 @@ final class GatewayEnd extends TunnelEnd {
                 fail(failure.detail());
             }
         }));
-        if (request instanceof GatewayRequest.ReceiveAtGateway) {
+        if (request instanceof TunnelRequest.ReadTunnel) {
             receive = call;
         }
     }
@@ -127,6 +150,9 @@ final class GatewayEnd extends TunnelEnd {
             return;
         }
         connecting.tryFailure(new ConnectException("the tunnel to " + shard.brokerName() + " was closed"));
+        if (isConnected) {
+            tunnelCount.decrementAndGet();
+        }
         if (receive != null && isReceiving) {
             receive.cancel();
         }

@@ -32,7 +32,7 @@ sealed interface GatewayRequest {
         }
     }
 
-    /** Waits for the adapter's next bytes. The result is empty if the tunnel has ended. */
+    /** What earlier versions send instead of {@link TunnelRequest.ReadTunnel}. The result is empty if the tunnel has ended. */
     record ReceiveAtGateway(long id) implements GatewayRequest, ShardRequest<byte[]> {
 
         @Override

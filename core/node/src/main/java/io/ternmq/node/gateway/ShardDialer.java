@@ -9,6 +9,7 @@ import io.ternmq.node.DetachedCaller;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.net.ProxyProtocol;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardDialer {
 
     private final Node node;
+    private final AtomicInteger tunnelCount = new AtomicInteger();
     private final ReplicaReads replicas;
     private final Map<EventLoop, CallerLoop> loops = new ConcurrentHashMap<>();
 
@@ -54,17 +57,18 @@ public final class ShardDialer {
      * Returns a channel that connects to the shard's leader, whatever address it is given. It must be registered with
      * the client's event loop. During an election, connecting takes up to five seconds.
      */
-    public Channel newTunnel(Channel client, int shard, String protocol, String externalAddress) {
+    public Channel newTunnel(
+            Channel client, MemoryLimit.Share memory, int shard, String protocol, String externalAddress) {
         Caller internal = node.internalCaller();
         var caller = new DetachedCaller(
                 "",
                 internal.principal(),
                 HostAddress.of((InetSocketAddress) ProxyProtocol.client(client)),
-                internal.memory(),
+                memory,
                 loops.computeIfAbsent(client.eventLoop(), loop -> new CallerLoop(loop, () -> {})));
         var origin = new Origin(shard, shardCount(), externalAddress, replicas.name(shard));
         var open = new GatewayRequest.ConnectGateway(ThreadLocalRandom.current().nextLong(), protocol, origin);
-        return new GatewayEnd(node.router().shard(shard), caller, open);
+        return new GatewayEnd(node.router().shard(shard), caller, open, tunnelCount);
     }
 
     /**

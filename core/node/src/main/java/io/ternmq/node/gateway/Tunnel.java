@@ -8,6 +8,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.OutboundMemory;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -135,9 +136,11 @@ public final class Tunnel implements Caller {
         if (isClosing) {
             return;
         }
-        outboundCharge.resize(0);
-        int wantedBytes = (int) Math.min(CHUNK_BYTES_MAX, waitingBytes);
+        releaseChunk();
+        OutboundMemory outbound = node.memory().budget().outbound();
+        int wantedBytes = (int) Math.min(outbound.windowBytes(CHUNK_BYTES_MAX), waitingBytes);
         int bytesMax = wantedBytes > SMALL_BYTES && outboundCharge.tryAdd(wantedBytes) ? wantedBytes : SMALL_BYTES;
+        outbound.add(outboundCharge.bytes());
         call(new TunnelRequest.ReadTunnel(tunnelId, bytesMax), RETRIES_MAX, this::fail, chunk -> {
             if (socket != null && chunk.bytes().length > 0) {
                 socket.write(chunk.bytes(), chunk.isLast() ? () -> {} : () -> read(chunk.waitingBytes()));
@@ -174,6 +177,11 @@ public final class Tunnel implements Caller {
         isClosed = true;
         ownCharge.resize(0);
         inboundCharge.resize(0);
+        releaseChunk();
+    }
+
+    private void releaseChunk() {
+        node.memory().budget().outbound().add(-outboundCharge.bytes());
         outboundCharge.resize(0);
     }
 

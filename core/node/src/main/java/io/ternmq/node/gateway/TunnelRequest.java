@@ -5,7 +5,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 
-/** The requests of a {@link Tunnel} to the metadata shard's leader. */
+/** The requests of a {@link Tunnel} to the metadata shard's leader. A {@link GatewayEnd} reads in the same way. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 sealed interface TunnelRequest<R> extends ShardRequest<R> {
     /** The result is the tunnel's id. */

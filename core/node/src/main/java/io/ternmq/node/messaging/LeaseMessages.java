@@ -36,6 +36,11 @@ record LeaseMessages(
     }
 
     @Override
+    public Received withoutMessages(Received result) {
+        return new Received(List.of(), List.of());
+    }
+
+    @Override
     public void onUndelivered(LocalShard shard, Client client, Received result) {
         Leases leases = shard.broker().shard().leases();
         for (Delivery delivery : result.deliveries()) {

@@ -35,6 +35,21 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
         return true;
     }
 
+    @Override
+    public Fetched withoutMessages(Fetched fetched) {
+        List<Fetched.Part> parts = new ArrayList<>();
+        for (Fetched.Part part : fetched.parts()) {
+            long offset = positions.get(parts.size()).offset();
+            var heldBack = new OffsetReadResult(
+                    OffsetReadResult.Kind.PASSED_OVER,
+                    offset,
+                    part.result().minOffset(),
+                    part.result().maxOffset());
+            parts.add(part.records().length == 0 ? part : new Fetched.Part(heldBack, Fetched.NO_RECORDS, null, ""));
+        }
+        return new Fetched(parts);
+    }
+
     private final class Reader implements ResponseCollector<RecordSink, OffsetReadResult> {
         private final ConsumeService consume;
         private final Client client;

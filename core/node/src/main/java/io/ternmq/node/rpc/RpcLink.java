@@ -36,6 +36,11 @@ final class RpcLink implements FrameStream.Listener {
     private static final long REPLICA_POLL_MS = 5;
     private static final long REPLICA_WAIT_MS_MAX = 2_000;
 
+    private static final long MEMORY_POLL_MS = 10;
+
+    /** Well below the time after which the leader gives up on an unconfirmed result. */
+    private static final long MEMORY_WAIT_MS_MAX = 500;
+
     private static final ClassValue<Type> RESULT_TYPES = new ClassValue<>() {
         @Override
         protected Type computeValue(Class<?> request) {
@@ -227,14 +232,14 @@ final class RpcLink implements FrameStream.Listener {
         final Caller caller;
         final Callback<? super R> callback;
         final int bytes;
-        private final Type resultType;
+        private final ShardRequest<R> request;
         boolean isCancelled;
 
         RemoteCall(Caller caller, ShardRequest<R> request, Callback<? super R> callback, int bytes) {
             this.caller = caller;
             this.callback = callback;
             this.bytes = bytes;
-            this.resultType = RESULT_TYPES.get(request.getClass());
+            this.request = request;
         }
 
         @SuppressWarnings("unchecked") // decoded as the request's result type
@@ -250,20 +255,42 @@ final class RpcLink implements FrameStream.Listener {
             }
             R value;
             try {
-                value = (R) RecordCodec.decode(result.value(), resultType);
+                value = (R) RecordCodec.decode(result.value(), RESULT_TYPES.get(request.getClass()));
             } catch (IllegalArgumentException e) {
                 LOG.error("Cannot read a result from the leader of {}", brokerName, e);
                 value = null;
             }
-            if (value == null || (result.needsConfirm() && !caller.isOpen())) {
-                cancel();
-                callback.onUnknown("the result from the leader of " + brokerName + " could not be delivered");
+            if (value == null) {
+                giveUp();
+            } else if (result.needsConfirm()) {
+                deliverAndConfirm(value, 0);
+            } else {
+                callback.onSuccess(value);
+            }
+        }
+
+        /** Messages wait here for the caller's memory. The leader limits how many bytes are unconfirmed. */
+        private void deliverAndConfirm(R value, long waitedMs) {
+            if (isCancelled) {
                 return;
             }
-            callback.onSuccess(value);
-            if (result.needsConfirm()) {
+            R substitute = caller.memory().isExhausted() ? request.withoutMessages(value) : null;
+            if (!caller.isOpen()) {
+                giveUp();
+            } else if (substitute == null) {
+                callback.onSuccess(value);
                 send(new RpcFrame.Confirm(id));
+            } else if (waitedMs < MEMORY_WAIT_MS_MAX) {
+                caller.callerLoop().later(MEMORY_POLL_MS, () -> deliverAndConfirm(value, waitedMs + MEMORY_POLL_MS));
+            } else {
+                cancel();
+                callback.onSuccess(substitute);
             }
+        }
+
+        private void giveUp() {
+            cancel();
+            callback.onUnknown("the result from the leader of " + brokerName + " could not be delivered");
         }
 
         @Override

@@ -44,7 +44,11 @@ public final class MemoryBudget {
      */
     private static final int INDEX_ROW_BYTES = 40;
 
+    /** The part of the direct memory for unread responses. Requests, indexes and the allocators' slack take the rest. */
+    private static final int OUTBOUND_PERCENT = 25;
+
     private final long sizeBytes;
+    private final OutboundMemory outbound;
     private final long directBytes;
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
     private volatile @Nullable MemoryAccount nodeAccount;
@@ -56,6 +60,7 @@ public final class MemoryBudget {
 
     private MemoryBudget(long sizeBytes, long directBytes) {
         this.directBytes = directBytes;
+        this.outbound = new OutboundMemory(directBytes / PERCENT * OUTBOUND_PERCENT);
         if (sizeBytes < PERCENT) {
             throw new IllegalArgumentException("sizeBytes: " + sizeBytes + " (expected: at least " + PERCENT + ")");
         }
@@ -103,6 +108,10 @@ public final class MemoryBudget {
 
     void close(MemoryAccount account) {
         accounts.remove(account);
+    }
+
+    public OutboundMemory outbound() {
+        return outbound;
     }
 
     public long sizeBytes() {

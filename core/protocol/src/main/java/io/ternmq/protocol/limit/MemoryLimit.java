@@ -21,9 +21,16 @@ public final class MemoryLimit {
     /** How long a client may stall while memory is scarce. */
     private static final long STALL_TIMEOUT_MS = 3_000;
 
+    /**
+     * What a listener may hold even if the others have exhausted the {@link OutboundMemory}. A gateway depends on it to
+     * drain the responses of its own node's shards.
+     */
+    private static final long GUARANTEED_BYTES = 256 * 1024;
+
     private final long bytesMax;
     private final long shareMax;
     private final @Nullable MemoryAccount account;
+    private final @Nullable OutboundMemory outbound;
     private final AtomicLong heldBytes = new AtomicLong();
 
     /** @param shareMax the limit per client; at most {@code bytesMax} */
@@ -37,20 +44,40 @@ public final class MemoryLimit {
      * @param account null for off-heap memory
      */
     public MemoryLimit(long bytesMax, long shareMax, @Nullable MemoryAccount account) {
+        this(bytesMax, shareMax, account, null);
+    }
+
+    private MemoryLimit(
+            long bytesMax, long shareMax, @Nullable MemoryAccount account, @Nullable OutboundMemory outbound) {
         if (shareMax < 1 || shareMax > bytesMax) {
             throw new IllegalArgumentException("shareMax: " + shareMax + " (expected: 1.." + bytesMax + ")");
         }
         this.bytesMax = bytesMax;
         this.shareMax = shareMax;
         this.account = account;
+        this.outbound = outbound;
+    }
+
+    /** Returns a new limit like this one, for a listener whose responses share the direct memory of the process. */
+    public MemoryLimit within(OutboundMemory shared) {
+        return new MemoryLimit(bytesMax, shareMax, account, shared);
     }
 
     private long remainingBytes() {
-        long remaining = bytesMax - heldBytes.get();
+        long remaining = Math.min(bytesMax - heldBytes.get(), remainingOutboundBytes());
         return account == null ? remaining : Math.min(remaining, account.availableWithHeadroom(MemoryUse.DELIVERIES));
     }
 
+    private long remainingOutboundBytes() {
+        return outbound == null
+                ? Long.MAX_VALUE
+                : Math.max(outbound.remainingBytes(), GUARANTEED_BYTES - heldBytes.get());
+    }
+
     private long add(long bytes) {
+        if (outbound != null) {
+            outbound.add(bytes);
+        }
         if (account != null) {
             account.charge(MemoryUse.DELIVERIES, bytes);
         }
@@ -75,6 +102,14 @@ public final class MemoryLimit {
 
         public boolean hasCapacity() {
             return availableBytes() > 0;
+        }
+
+        /**
+         * Returns whether even work that was admitted earlier must wait. Unlike {@link #hasCapacity}, it allows the
+         * client its full share for as long as any memory is free.
+         */
+        public synchronized boolean isExhausted() {
+            return held >= shareMax || remainingBytes() <= 0;
         }
 
         /**
@@ -109,7 +144,7 @@ public final class MemoryLimit {
          * @return false if nothing was reserved; the request should then be rejected as busy
          */
         public synchronized boolean tryHold(long bytes) {
-            if (closed || (held > 0 && held + bytes > shareMax)) {
+            if (closed || remainingOutboundBytes() <= 0 || (held > 0 && held + bytes > shareMax)) {
                 return false;
             }
             if (account != null && !account.hasHeadroom(MemoryUse.DELIVERIES, bytes)) {

@@ -56,6 +56,23 @@ class MemoryLimitTest {
     }
 
     @Test
+    void listenersShareTheOutboundMemoryButEachCanAlwaysServeAClient() {
+        var outbound = new OutboundMemory(8 << 20);
+        MemoryLimit.Share first =
+                new MemoryLimit(8 << 20, 8 << 20).within(outbound).newShare();
+        MemoryLimit other = new MemoryLimit(8 << 20, 8 << 20).within(outbound);
+
+        first.hold(8 << 20);
+        assertThat(other.newShare().tryHold(1 << 20)).isTrue();
+        assertThat(other.newShare().isExhausted()).isTrue();
+        assertThat(outbound.windowBytes(64 << 10)).isEqualTo(OutboundMemory.WINDOW_BYTES_MIN);
+
+        first.close();
+        assertThat(other.newShare().hasCapacity()).isTrue();
+        assertThat(outbound.windowBytes(64 << 10)).isEqualTo(64 << 10);
+    }
+
+    @Test
     void stallTimeoutShrinksWhenMemoryIsScarce() {
         MemoryLimit.Share share = limit.newShare();
 

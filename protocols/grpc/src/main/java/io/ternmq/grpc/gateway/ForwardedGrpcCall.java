@@ -1,14 +1,11 @@
 package io.ternmq.grpc.gateway;
 
-import apache.rocketmq.v2.Code;
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
-import io.ternmq.grpc.call.Statuses;
 import io.ternmq.node.gateway.ShardDialer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,26 +48,21 @@ final class ForwardedGrpcCall<Q, R extends Message> {
     }
 
     /**
-     * Forwards a call that delivers messages.
+     * Forwards a call that delivers messages. Its responses wait in the shard while this client has no memory.
      *
      * @param isRenewed whether a response has a message whose lease the shard renews while this client is connected
      */
     void deliver(int shard, Q request, UnaryOperator<R> converter, Predicate<R> isRenewed) {
-        if (!call.memory().hasCapacity()) {
-            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
-        }
         start(shard, request, responses -> {
             // If the client never reads a response with auto-renewed leases, close its connection. The shard keeps
             // renewing those leases for as long as the connection is open.
             Runnable onLost = responses.stream().anyMatch(isRenewed) ? call.connection()::close : () -> {};
             long bytes =
                     responses.stream().mapToLong(Message::getSerializedSize).sum();
-            if (!call.isOpen() || !call.memory().tryHold(bytes)) {
-                call.reject(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
+            if (!call.isOpen()) {
                 onLost.run();
                 return;
             }
-            call.memory().release(bytes);
             call.chargeResponse(bytes);
             call.whenCancelled(onLost);
             responses.stream().map(converter).forEach(call::write);

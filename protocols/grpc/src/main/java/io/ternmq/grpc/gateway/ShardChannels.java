@@ -14,6 +14,7 @@ import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.limit.MemoryLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.stream.IntStream;
@@ -35,9 +36,11 @@ final class ShardChannels {
 
     private final ShardDialer dialer;
     private final Channel client;
+    private final MemoryLimit.Share memory;
     private final @Nullable ManagedChannel[] channels;
 
-    private ShardChannels(ShardDialer dialer, Channel client) {
+    private ShardChannels(ShardDialer dialer, Channel client, MemoryLimit.Share memory) {
+        this.memory = memory;
         this.dialer = dialer;
         this.client = client;
         this.channels = new ManagedChannel[ShardRouter.SHARDS_MAX];
@@ -49,7 +52,7 @@ final class ShardChannels {
         if (known != null) {
             return known;
         }
-        var created = new ShardChannels(dialer, client);
+        var created = new ShardChannels(dialer, client, connection.memory());
         client.attr(KEY).set(created);
         var unused = client.closeFuture()
                 .addListener(
@@ -77,7 +80,7 @@ final class ShardChannels {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, rejectionReason);
         }
         return NettyChannelBuilder.forAddress(LEADER)
-                .channelFactory(() -> dialer.newTunnel(client, shard, GrpcGateway.PROTOCOL, ""))
+                .channelFactory(() -> dialer.newTunnel(client, memory, shard, GrpcGateway.PROTOCOL, ""))
                 .eventLoopGroup(client.eventLoop())
                 .withOption(ChannelOption.ALLOCATOR, client.alloc())
                 .executor(client.eventLoop())

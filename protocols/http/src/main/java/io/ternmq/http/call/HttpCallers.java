@@ -32,7 +32,8 @@ public final class HttpCallers {
     private final MemoryLimit memory;
 
     public HttpCallers(MemoryAccount account) {
-        this.memory = new MemoryLimit(MEMORY_BYTES_MAX, SHARE_BYTES_MAX, account);
+        this.memory = new MemoryLimit(MEMORY_BYTES_MAX, SHARE_BYTES_MAX, account)
+                .within(account.budget().outbound());
     }
 
     /**

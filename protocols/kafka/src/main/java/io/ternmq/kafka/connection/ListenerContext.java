@@ -25,7 +25,7 @@ public final class ListenerContext {
     final ApiTable apis;
     final Authenticator authenticator;
     final MemoryAccount memory;
-    final MemoryLimit outbound = new MemoryLimit(OUTBOUND_BYTES_MAX, OUTBOUND_BYTES_MAX / 4);
+    final MemoryLimit outbound;
     final BooleanSupplier isAvailable;
     final RateLimitedLog warnings;
     private final AtomicInteger connections = new AtomicInteger();
@@ -42,6 +42,8 @@ public final class ListenerContext {
         this.apis = apis;
         this.authenticator = authenticator;
         this.memory = memory;
+        this.outbound = new MemoryLimit(OUTBOUND_BYTES_MAX, OUTBOUND_BYTES_MAX / 4)
+                .within(memory.budget().outbound());
         this.limits = limits;
         this.isAvailable = isAvailable;
         this.warnings = new RateLimitedLog(LOG, clock);

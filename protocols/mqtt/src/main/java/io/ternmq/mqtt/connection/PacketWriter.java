@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write surfaces as a closed connection.
 final class PacketWriter {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
-    private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
     private static final int GATHERED_BYTES_MIN = 128;
     private static final int GATHERED_BYTES_MAX = 16 * 1024;
     private static final int CONTROL_PACKET_BYTES = 64;
@@ -35,7 +34,7 @@ final class PacketWriter {
     private final Channel channel;
     private final DeliveryMemory memory;
     private final ApplicationMessageCache cache;
-    private final WriteBufferWaterMark usual;
+    private final int usualWindowBytes;
 
     /**
      * Control packets that are held back until {@link #partial} is completely written, so that they do not split its
@@ -57,7 +56,7 @@ final class PacketWriter {
     private int partialOffset;
     private long partialSinceMs;
     private int unreadReplies;
-    private boolean isTight;
+    private int windowBytes;
     private boolean isClosed;
     private long chargedBytes;
 
@@ -65,7 +64,8 @@ final class PacketWriter {
         this.channel = channel;
         this.memory = memory;
         this.cache = cache;
-        this.usual = channel.config().getWriteBufferWaterMark();
+        this.usualWindowBytes = channel.config().getWriteBufferHighWaterMark();
+        this.windowBytes = usualWindowBytes;
     }
 
     boolean isReady() {
@@ -74,7 +74,8 @@ final class PacketWriter {
 
     /** Returns whether reading should pause because the client sends requests without reading the responses. */
     boolean hasTooManyUnreadReplies() {
-        return unreadReplies > (isTight ? UNREAD_REPLIES_MAX_WHILE_TIGHT : UNREAD_REPLIES_MAX);
+        return unreadReplies > UNREAD_REPLIES_MAX
+                || (unreadReplies > UNREAD_REPLIES_MAX_WHILE_TIGHT && memory.isTight());
     }
 
     /** Writes a PUBLISH. Requires {@link #isReady}. */
@@ -138,7 +139,7 @@ final class PacketWriter {
     }
 
     private void written(ByteBuf out) {
-        if (isTight || isClosed || out.readableBytes() >= GATHERED_BYTES_MAX) {
+        if (windowBytes < usualWindowBytes || isClosed || out.readableBytes() >= GATHERED_BYTES_MAX) {
             passOn();
         }
     }
@@ -148,6 +149,8 @@ final class PacketWriter {
         if (out != null) {
             gathered = null;
             channel.write(out, channel.voidPromise());
+            // Many connections can write before the first of them flushes.
+            charge();
         }
     }
 
@@ -223,20 +226,21 @@ final class PacketWriter {
     }
 
     private int chunkBytes() {
-        return isTight ? TIGHT.high() : CHUNK_BYTES_MAX;
+        return Math.min(windowBytes, CHUNK_BYTES_MAX);
     }
 
     private void adaptWindow() {
-        if (isTight != memory.isTight()) {
-            isTight = !isTight;
-            channel.config().setWriteBufferWaterMark(isTight ? TIGHT : usual);
+        int bytes = memory.windowBytes(usualWindowBytes);
+        if (bytes != windowBytes) {
+            windowBytes = bytes;
+            channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(bytes / 2, bytes));
         }
     }
 
     private void charge() {
         ChannelOutboundBuffer unsent = isClosed ? null : channel.unsafe().outboundBuffer();
         long bytes = unsent == null ? 0 : unsent.totalPendingWriteBytes() + deferredBytes;
-        memory.add(bytes - chargedBytes);
+        memory.addBuffered(bytes - chargedBytes);
         chargedBytes = bytes;
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.mqtt.memory;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.OutboundMemory;
 
 /**
  * The memory held for subscribers: queued and unacknowledged deliveries, unsent bytes, and payloads being written.
@@ -29,6 +30,19 @@ public final class DeliveryMemory {
     /** Charges bytes held for a subscriber. A negative number releases them. */
     public void add(long bytes) {
         held.add(bytes);
+    }
+
+    /** Like {@link #add}, for bytes in a channel's buffers, which also take direct memory. */
+    public void addBuffered(long bytes) {
+        held.add(bytes);
+        account.budget().outbound().add(bytes);
+    }
+
+    /** Returns how many bytes a connection may buffer now. */
+    public int windowBytes(int usualBytes) {
+        return isTight()
+                ? OutboundMemory.WINDOW_BYTES_MIN
+                : account.budget().outbound().windowBytes(usualBytes);
     }
 
     /** Returns whether the budget is nearly exhausted and subscribers hold a significant part of it. */

@@ -26,7 +26,8 @@ public final class AdmissionControl {
     public AdmissionControl(RemotingLimits limits, MemoryAccount memory) {
         this.memory = memory;
         this.limits = limits;
-        this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
+        this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES))
+                .within(memory.budget().outbound());
     }
 
     public RemotingLimits limits() {

@@ -423,6 +423,10 @@ final class GatewaySession {
         });
     }
 
+    MemoryLimit.Share outbound() {
+        return outbound;
+    }
+
     void flush() {
         for (ShardTunnel tunnel : tunnels) {
             if (tunnel != null) {

@@ -37,7 +37,8 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
         this.session = session;
         this.port = port;
         this.shard = shard;
-        this.channel = port.dialer().newTunnel(client, shard, RemotingGateway.PROTOCOL, port.externalAddress());
+        this.channel = port.dialer()
+                .newTunnel(client, session.outbound(), shard, RemotingGateway.PROTOCOL, port.externalAddress());
         channel.config().setAllocator(client.alloc());
         channel.pipeline().addLast(new RemotingFrameDecoder(RESPONSES), this);
         client.eventLoop().register(channel);

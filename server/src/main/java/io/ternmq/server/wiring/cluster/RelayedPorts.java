@@ -92,8 +92,13 @@ final class RelayedPorts implements AutoCloseable {
         this.announcementEndNs = leaderLostNs;
         List<Integer> ports = new ArrayList<>(config.cluster().ports());
         Collections.fill(ports.subList(HTTP_PORT_INDEX, HTTP_PORT_INDEX + config.httpPortCount()), 0);
-        this.leaderProxy =
-                new LeaderProxy(runtime.loops(), config.listenHost(), ports, this::target, this::expectsLeader);
+        this.leaderProxy = new LeaderProxy(
+                runtime.loops(),
+                runtime.node().memory().budget().outbound(),
+                config.listenHost(),
+                ports,
+                this::target,
+                this::expectsLeader);
     }
 
     void relayHttp(Channel connection, EventLoop loop) {

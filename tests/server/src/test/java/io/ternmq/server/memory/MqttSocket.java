@@ -185,17 +185,29 @@ final class MqttSocket implements AutoCloseable {
         try {
             out.flush();
             int first = in.readUnsignedByte();
-            int length = 0;
-            for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {
-                digit = in.readUnsignedByte();
-                length |= (digit & 0x7F) << shift;
-            }
-            byte[] body = new byte[length];
+            byte[] body = new byte[readLength()];
             in.readFully(body);
             return new Packet(first >> 4, first & 0x0F, body);
         } catch (EOFException | SocketException closed) {
             return new Packet(CLOSED, 0, NONE);
         }
+    }
+
+    /** Discards the next packet, and returns its length. */
+    int skip() throws IOException {
+        in.readUnsignedByte();
+        int length = readLength();
+        in.skipNBytes(length);
+        return length;
+    }
+
+    private int readLength() throws IOException {
+        int length = 0;
+        for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {
+            digit = in.readUnsignedByte();
+            length |= (digit & 0x7F) << shift;
+        }
+        return length;
     }
 
     @Override
