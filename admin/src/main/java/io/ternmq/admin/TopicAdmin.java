@@ -83,6 +83,20 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     long purgeBefore(@Name String name, int partition, long offset);
 
+    /**
+     * Like {@link #purgeBefore} for several partitions of one shard, in one write. If any partition or offset is invalid,
+     * nothing is deleted.
+     *
+     * @param partitions without repeats
+     * @param offsets one for each partition
+     * @return the first offset of each partition
+     */
+    @Audited(
+            value = "topic purge",
+            parameters = {"subject", "partition", "before offset"})
+    @Requires(Role.APPLICATION)
+    List<Long> purgePartitions(@Name String name, List<Integer> partitions, List<Long> offsets);
+
     @Requires(Role.APPLICATION)
     Settings settings(@Name String name);
 

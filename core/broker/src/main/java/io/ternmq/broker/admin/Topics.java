@@ -335,7 +335,14 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public long purgeBefore(String name, int queueId, long offset) {
-        return shard.changeTopic(name, outcome -> Purge.before(name, queueId, offset, shard.queues(), outcome));
+        return purgePartitions(name, List.of(queueId), List.of(offset)).get(0);
+    }
+
+    @Override
+    public List<Long> purgePartitions(String name, List<Integer> queueIds, List<Long> offsets) {
+        List<Integer> ids = List.copyOf(queueIds);
+        List<Long> ends = List.copyOf(offsets);
+        return shard.changeTopic(name, outcome -> Purge.before(name, ids, ends, shard.queues(), outcome));
     }
 
     /** Returns the disk usage by category. Requires the reader role. */

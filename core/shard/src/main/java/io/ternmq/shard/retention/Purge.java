@@ -11,9 +11,10 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 
-/** Deletes all committed messages of a topic, or the oldest of one queue. Offsets are not reset. */
+/** Deletes all committed messages of a topic, or the oldest of some queues. Offsets are not reset. */
 public final class Purge {
     private Purge() {}
 
@@ -23,32 +24,51 @@ public final class Purge {
     }
 
     /**
-     * Returns a command that deletes a queue's messages before an offset. Its result is the queue's first offset.
+     * Returns a command that deletes each queue's messages before its offset. Its result is their first offsets.
      * Thread-safe.
      *
-     * @param offset -1 for the end of the queue
+     * @param offsets -1 for the end of a queue
      */
-    public static Command before(String name, int queueId, long offset, QueueIndex queues, Outcome<Long> outcome) {
+    public static Command before(
+            String name, List<Integer> queueIds, List<Long> offsets, QueueIndex queues, Outcome<List<Long>> outcome) {
         return StateCommand.write(outcome, decision -> {
             Topic topic = purgeable(name, decision);
-            if (!topic.hasQueue(queueId)) {
+            if (queueIds.size() != offsets.size() || queueIds.size() != new HashSet<>(queueIds).size()) {
                 throw new RejectedException(
                         ErrorCode.ILLEGAL,
-                        "partition: " + queueId + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+                        "partitions: " + queueIds.size() + " (expected: a different one for each of the "
+                                + offsets.size() + " offsets)");
             }
-            long end = queues.maxOffset(topic.queueNo(queueId));
-            if (offset < -1 || offset > end) {
-                throw new RejectedException(ErrorCode.ILLEGAL, "offset: " + offset + " (expected: -1.." + end + ")");
+            List<QueuesTrimmed.First> advanced = new ArrayList<>();
+            List<Long> firsts = new ArrayList<>();
+            for (int i = 0; i < queueIds.size(); i++) {
+                int queueId = queueIds.get(i);
+                long wanted = resolve(topic, queueId, offsets.get(i), queues);
+                long first = Math.max(
+                        queues.minOffset(topic.queueNo(queueId)),
+                        decision.state().firstOffsets().get(name, queueId));
+                if (wanted > first) {
+                    advanced.add(new QueuesTrimmed.First(queueId, wanted));
+                }
+                firsts.add(Math.max(first, wanted));
             }
-            long first = Math.max(
-                    queues.minOffset(topic.queueNo(queueId)),
-                    decision.state().firstOffsets().get(name, queueId));
-            long wanted = offset == -1 ? end : offset;
-            if (wanted > first) {
-                append(decision, new QueuesTrimmed(name, List.of(new QueuesTrimmed.First(queueId, wanted))));
+            if (!advanced.isEmpty()) {
+                append(decision, new QueuesTrimmed(name, advanced));
             }
-            return Math.max(first, wanted);
+            return firsts;
         });
+    }
+
+    private static long resolve(Topic topic, int queueId, long offset, QueueIndex queues) {
+        if (!topic.hasQueue(queueId)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "partition: " + queueId + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+        }
+        long end = queues.maxOffset(topic.queueNo(queueId));
+        if (offset < -1 || offset > end) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "offset: " + offset + " (expected: -1.." + end + ")");
+        }
+        return offset == -1 ? end : offset;
     }
 
     private static long decide(String name, QueueIndex queues, Decision decision) {

@@ -290,6 +290,11 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         throw needsShards("purgeBefore");
     }
 
+    @Override
+    public List<Long> purgePartitions(String name, List<Integer> partitions, List<Long> offsets) {
+        throw needsShards("purgePartitions");
+    }
+
     private static AdminException needsShards(String operation) {
         return AdminException.unsupported("operation: " + operation + " (expected: one that a database queue has)");
     }

@@ -18,9 +18,17 @@ import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Deletes the oldest records of partitions. */
+/**
+ * Deletes the oldest records of partitions. Kafka Streams asks for that regularly, so a topic's partitions in one shard
+ * share a write and an audit entry. If that fails, each partition is tried alone, to find its own result.
+ */
 final class DeleteRecordsHandler implements ApiHandler<Request, Response> {
     private final PartRunner runner;
     private final KafkaTopics topics;
@@ -30,48 +38,85 @@ final class DeleteRecordsHandler implements ApiHandler<Request, Response> {
         this.topics = topics;
     }
 
-    private record Part(String topic, Partition partition) {}
+    /** @param partitions all in one shard */
+    private record Part(String topic, List<Partition> partitions) {}
 
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
+        List<Part> parts = request.topics().stream().flatMap(this::byShard).toList();
+        run(exchange, parts, new LinkedHashMap<>());
+    }
+
+    private Stream<Part> byShard(DeleteRecordsApi.Topic wanted) {
+        TopicPartitions topic = topics.find(wanted.name());
+        return wanted.partitions().stream()
+                .collect(Collectors.groupingBy(each ->
+                        topic != null && topic.has(each.partitionIndex()) ? topic.shard(each.partitionIndex()) : -1))
+                .values()
+                .stream()
+                .map(partitions -> new Part(wanted.name(), partitions));
+    }
+
+    private void run(KafkaExchange<Response> exchange, List<Part> parts, Map<String, List<PartitionResult>> done) {
         runner.run(
                 exchange.connection(),
-                request.topics().stream()
-                        .flatMap(topic ->
-                                topic.partitions().stream().map(partition -> new Part(topic.name(), partition)))
-                        .toList(),
+                parts,
                 this::delete,
                 KafkaError.OFFSET_OUT_OF_RANGE,
-                (part, rejection) -> new PartitionResult(part.partition.partitionIndex(), -1, rejection.error()),
+                DeleteRecordsHandler::failed,
                 results -> {
-                    List<TopicResult> byTopic = new ArrayList<>();
-                    int from = 0;
-                    for (DeleteRecordsApi.Topic topic : request.topics()) {
-                        int to = from + topic.partitions().size();
-                        byTopic.add(new TopicResult(topic.name(), results.subList(from, to)));
-                        from = to;
+                    List<Part> singles = new ArrayList<>();
+                    for (int i = 0; i < parts.size(); i++) {
+                        Part part = parts.get(i);
+                        done.computeIfAbsent(part.topic, absent -> new ArrayList<>())
+                                .addAll(results.get(i));
+                        if (results.get(i).isEmpty()) {
+                            part.partitions.forEach(partition -> singles.add(new Part(part.topic, List.of(partition))));
+                        }
                     }
-                    exchange.respond(new Response(0, byTopic));
+                    if (singles.isEmpty()) {
+                        exchange.respond(new Response(
+                                0,
+                                done.entrySet().stream()
+                                        .map(topic -> new TopicResult(topic.getKey(), topic.getValue()))
+                                        .toList()));
+                    } else {
+                        run(exchange, singles, done);
+                    }
                 });
     }
 
-    private PartitionResult delete(ServerAdmin admin, AdminCaller caller, Part part) {
+    /** Returns no result for several partitions, since the failure may concern only one. */
+    private static List<PartitionResult> failed(Part part, AdminRejection rejection) {
+        return part.partitions.size() > 1
+                ? List.of()
+                : List.of(new PartitionResult(part.partitions.get(0).partitionIndex(), -1, rejection.error()));
+    }
+
+    private List<PartitionResult> delete(ServerAdmin admin, AdminCaller caller, Part part) {
         String name = NameEscaping.escape(part.topic);
-        int partition = part.partition.partitionIndex();
+        List<Integer> numbers =
+                part.partitions.stream().map(Partition::partitionIndex).toList();
+        int any = numbers.get(0);
         caller.principal().requireViewTopic(name);
         TopicPartitions topic = topics.find(name);
         if (topic == null
-                || !topic.has(partition)
-                || topic.shard(partition) >= admin.shards().size()) {
+                || !numbers.stream().allMatch(number -> topic.has(number) && topic.shard(number) == topic.shard(any))
+                || topic.shard(any) >= admin.shards().size()) {
             throw RejectedException.unknownTopic(name);
         }
-        TopicAdmin shard =
-                admin.shard(admin.shards().get(topic.shard(partition))).topics();
+        TopicAdmin shard = admin.shard(admin.shards().get(topic.shard(any))).topics();
         if (Names.isInternalTopic(name)
                 || TopicConfigs.isCompacted(shard.settings(name).attributes())) {
             throw new AdminRejection(KafkaError.POLICY_VIOLATION, "the topic is compacted or internal");
         }
-        long first = shard.purgeBefore(name, topic.queue(partition), part.partition.offset());
-        return new PartitionResult(partition, first, KafkaError.NONE);
+        List<Long> offsets = part.partitions.stream().map(Partition::offset).toList();
+        // A leader of an earlier version has only the operation for one partition.
+        List<Long> firsts = numbers.size() == 1
+                ? List.of(shard.purgeBefore(name, topic.queue(any), offsets.get(0)))
+                : shard.purgePartitions(name, numbers.stream().map(topic::queue).toList(), offsets);
+        return IntStream.range(0, numbers.size())
+                .mapToObj(i -> new PartitionResult(numbers.get(i), firsts.get(i), KafkaError.NONE))
+                .toList();
     }
 }

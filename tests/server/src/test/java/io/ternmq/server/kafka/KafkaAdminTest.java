@@ -10,6 +10,7 @@ import io.ternmq.kafka.codec.KafkaError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -287,6 +288,28 @@ class KafkaAdminTest {
             assertThat(consumer.poll(PATIENCE).iterator().next().offset()).isEqualTo(4);
         }
         assertThat(deleteBefore(partition, -1).get().lowWatermark()).isEqualTo(10);
+    }
+
+    @Test
+    void eachPartitionOfADeletionHasItsOwnResult() throws Exception {
+        create("repartition", 6);
+        Map<TopicPartition, RecordsToDelete> wanted = new HashMap<>();
+        try (var producer = server.producer()) {
+            for (int i = 0; i < 36; i++) {
+                var unused = producer.send(new ProducerRecord<>("repartition", i % 6, null, new byte[1]));
+                wanted.put(new TopicPartition("repartition", i % 6), RecordsToDelete.beforeOffset(i % 6 + 2));
+            }
+        }
+
+        var results = admin.deleteRecords(wanted).lowWatermarks();
+
+        assertFails(results.get(new TopicPartition("repartition", 5)), OffsetOutOfRangeException.class, "");
+        for (int i = 0; i < 5; i++) {
+            var partition = new TopicPartition("repartition", i);
+            assertThat(results.get(partition).get().lowWatermark())
+                    .isEqualTo(i + 2)
+                    .isEqualTo(offset(partition, OffsetSpec.earliest()));
+        }
     }
 
     @Test

@@ -158,6 +158,11 @@ final class AllTopics implements TopicAdmin {
     }
 
     @Override
+    public List<Long> purgePartitions(String name, List<Integer> partitions, List<Long> offsets) {
+        throw calls.shardRequired();
+    }
+
+    @Override
     public Settings settings(String name) {
         return calls.merged(admin -> admin.topics().settings(name), (first, other) -> first);
     }
