@@ -1,14 +1,18 @@
 package io.ternmq.compatibility;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -37,6 +41,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -48,6 +53,12 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Generates valid and invalid requests over a few topics, producers and groups. */
 final class RequestScript {
+    /** Must exist with two partitions. It gets batches without acknowledgements, for which an error ends the connection. */
+    static final String PIPELINED = "script-pipelined";
+
+    /** Must exist with the policy {@code compact}. */
+    static final String COMPACTED = "script-compacted";
+
     private static final List<String> TOPICS = List.of("script.a", "script_b", "script-c");
     private static final List<List<String>> CONFIGS = List.of(
             List.of("retention.ms", "86400000"),
@@ -63,6 +74,8 @@ final class RequestScript {
     private final long startMs = System.currentTimeMillis();
     private final Map<String, Integer> nextSequences = new HashMap<>();
     private final Map<String, Integer> unconfirmed = new HashMap<>();
+    private final Queue<Step> planned = new ArrayDeque<>();
+    private short epoch;
     private int recordCount;
 
     record Step(ApiMessage request, int version) {}
@@ -78,10 +91,13 @@ final class RequestScript {
 
     Step next() {
         unconfirmed.clear();
+        if (!planned.isEmpty()) {
+            return planned.remove();
+        }
         String topic = random.nextInt(40) == 0 ? "script-absent" : pick(TOPICS);
         int partition = random.nextInt(10) == 0 ? random.nextInt(2, 7) : random.nextInt(2);
         String group = "script-" + random.nextInt(2);
-        return switch (random.nextInt(30)) {
+        return switch (random.nextInt(35)) {
             case 0, 1, 2, 3, 4, 5 -> new Step(fetch(topic, partition), random.nextInt(10, 13));
             case 6, 7, 8 -> new Step(listOffsets(topic, partition), 7);
             case 9, 10 -> new Step(commit(group, topic, partition), random.nextInt(2, 9));
@@ -117,19 +133,82 @@ final class RequestScript {
                                         .setConfigurationKeys(
                                                 List.of("cleanup.policy", "retention.ms", "retention.bytes")))),
                         random.nextInt(1, 5));
-            case 18 ->
-                new Step(
-                        new DeleteRecordsRequestData()
-                                .setTimeoutMs(30_000)
-                                .setTopics(List.of(new DeleteRecordsTopic()
-                                        .setName(topic)
-                                        .setPartitions(List.of(new DeleteRecordsPartition()
-                                                .setPartitionIndex(partition)
-                                                .setOffset(random.nextInt(-1, 30)))))),
-                        random.nextInt(3));
+            case 18 -> new Step(deleteRecords(topic, partition), random.nextInt(3));
             case 19 -> rare(group, topic);
+            case 20, 21 -> compacted(partition);
+            case 22 -> burst();
+            case 23 -> membership();
+            case 24 -> new Step(deleteOffset(group, topic, partition), 0);
             default -> new Step(produce(topic, partition), random.nextInt(7, 10));
         };
+    }
+
+    private ApiMessage deleteRecords(String topic, int partition) {
+        List<DeleteRecordsPartition> partitions = IntStream.rangeClosed(partition, partition + random.nextInt(2))
+                .mapToObj(index ->
+                        new DeleteRecordsPartition().setPartitionIndex(index).setOffset(random.nextInt(-1, 30)))
+                .toList();
+        return new DeleteRecordsRequestData()
+                .setTimeoutMs(30_000)
+                .setTopics(List.of(new DeleteRecordsTopic().setName(topic).setPartitions(partitions)));
+    }
+
+    private static ApiMessage deleteOffset(String group, String topic, int partition) {
+        var request = new OffsetDeleteRequestData().setGroupId(group);
+        request.topics()
+                .add(new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition()
+                                .setPartitionIndex(partition))));
+        return request;
+    }
+
+    private Step compacted(int partition) {
+        return switch (random.nextInt(8)) {
+            case 0 -> new Step(listOffsets(COMPACTED, partition), 7);
+            case 1 -> new Step(deleteRecords(COMPACTED, partition), 2);
+            case 2, 3 -> new Step(fetch(COMPACTED, partition), 12);
+            default -> new Step(produce(COMPACTED, partition), 9);
+        };
+    }
+
+    /** Requests that wait for no response, then one whose offsets count them, and a fetch that shows their order. */
+    private Step burst() {
+        for (int remaining = random.nextInt(8); remaining >= 0; remaining--) {
+            var request = new ProduceRequestData()
+                    .setAcks((short) (remaining == 0 ? -1 : 0))
+                    .setTimeoutMs(30_000);
+            request.topicData()
+                    .add(new TopicProduceData()
+                            .setName(PIPELINED)
+                            .setPartitionData(IntStream.range(0, 2)
+                                    .mapToObj(index -> new PartitionProduceData()
+                                            .setIndex(index)
+                                            .setRecords(MemoryRecords.withRecords(Compression.NONE, record())))
+                                    .toList()));
+            planned.add(new Step(request, 9));
+        }
+        planned.add(new Step(fetch(PIPELINED, random.nextInt(2)), 12));
+        return planned.remove();
+    }
+
+    /** A member joins a new group, is fenced or taken for a stranger, and leaves. */
+    private Step membership() {
+        var member = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("members-" + random.nextLong())
+                .setMemberId("member");
+        planned.add(new Step(
+                member.duplicate()
+                        .setMemberId(pick(List.of("member", "stranger")))
+                        .setMemberEpoch(99),
+                1));
+        planned.add(new Step(new DeleteGroupsRequestData().setGroupsNames(List.of(member.groupId())), 2));
+        planned.add(new Step(member.duplicate().setMemberEpoch(-1), 1));
+        return new Step(
+                member.setRebalanceTimeoutMs(60_000)
+                        .setSubscribedTopicNames(List.of("script-absent"))
+                        .setTopicPartitions(List.of()),
+                1);
     }
 
     private Step rare(String group, String topic) {
@@ -185,7 +264,7 @@ final class RequestScript {
         return request;
     }
 
-    /** Half of the batches are idempotent, and some of those are repeated, skip a sequence number or are corrupt. */
+    /** Half of the batches are idempotent. Some are repeated, skip a sequence number, are stale or corrupt. */
     private ApiMessage produce(String topic, int partition) {
         SimpleRecord[] records = Stream.generate(this::record).limit(2).toArray(SimpleRecord[]::new);
         Compression codec = Compression.of(pick(List.of("none", "gzip", "snappy", "lz4", "zstd")))
@@ -195,10 +274,15 @@ final class RequestScript {
         if (random.nextBoolean()) {
             batch = MemoryRecords.withRecords(codec, records);
         } else {
+            if (random.nextInt(50) == 0) {
+                epoch++;
+                nextSequences.clear();
+            }
             int next = nextSequences.getOrDefault(topic + partition, 0);
             int sequence = fault == 0 ? Math.max(0, next - 2) : fault == 1 && next > 0 ? next + 7 : next;
             unconfirmed.put(topic + partition, sequence + records.length);
-            batch = MemoryRecords.withIdempotentRecords(codec, 1_000, (short) 0, sequence, records);
+            batch = MemoryRecords.withIdempotentRecords(
+                    codec, 1_000, fault == 4 && next > 0 ? (short) Math.max(0, epoch - 1) : epoch, sequence, records);
         }
         if (fault == 2) {
             ByteBuffer bytes = batch.buffer();

@@ -13,6 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
@@ -20,40 +26,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends one seeded script of requests to Apache Kafka and to TernMQ, and compares the responses field by field. */
-@Tag("soak")
+@Tag("slow")
 class SameResponsesTest {
-    private static final int STEPS = 3_000;
+    private static final String BARRIER = "barrier";
     private static final Path PAGE = Path.of("..", "..", "..", "docs", "kafka.md");
 
     /** Kafka's broker applies these changes shortly after its controller has confirmed them. */
     private static final Set<ApiKeys> ASYNCHRONOUS = Set.of(
             ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
 
+    @TempDir
+    Path folder;
+
+    private int barrierCount;
+
     @Test
-    void everyFieldThatDiffersIsInTheManual(@TempDir Path folder) throws Exception {
+    void everyFieldThatDiffersIsInTheManual() throws Exception {
+        run(1_000);
+    }
+
+    @Test
+    @Tag("soak")
+    void aLongScriptFindsNoOtherDifference() throws Exception {
+        run(10_000);
+    }
+
+    private void run(int steps) throws Exception {
         Map<String, String> differences = new TreeMap<>();
         var script = new RequestScript(Long.getLong("ternmq.seed", 53));
-        int records = 0;
+        long records = 0;
         try (RealKafka kafka = RealKafka.start(folder);
-                ServerProcess tern = ServerProcess.start(Map.of())) {
-            loadCoordinator(kafka.address());
-            loadCoordinator(tern.kafkaAddress());
+                ServerProcess tern = ServerProcess.start(Map.of("log.retention-time", "7d"));
+                Admin theirAdmin = new KafkaClients(kafka.address()).admin();
+                Admin ourAdmin = new KafkaClients(tern.kafkaAddress()).admin()) {
+            prepare(theirAdmin);
+            prepare(ourAdmin);
             try (var theirs = new WireSession(kafka.address());
                     var ours = new WireSession(tern.kafkaAddress())) {
-                for (int i = 0; i < STEPS; i++) {
+                for (int i = 0; i < steps; i++) {
                     RequestScript.Step step = script.next();
                     Map<String, String> expected = theirs.call(step.request(), step.version());
                     Map<String, String> actual = ours.call(step.request(), step.version());
                     compare(i, step, expected, actual, differences);
-                    records += (int) actual.keySet().stream()
+                    records += actual.keySet().stream()
                             .filter(path -> path.startsWith("record["))
                             .count();
-                    if (expected.entrySet().stream()
-                            .anyMatch(field -> field.getKey().endsWith("errorCode")
-                                    && field.getValue().equals("0"))) {
+                    if (isSuccess(expected)) {
                         script.confirm();
                         if (ASYNCHRONOUS.contains(ApiKeys.forId(step.request().apiKey()))) {
-                            Waiting.letPass(Duration.ofMillis(300));
+                            awaitApplied(theirAdmin);
                         }
                     }
                 }
@@ -61,17 +82,55 @@ class SameResponsesTest {
         }
 
         String manual = Files.readString(PAGE);
-        assertThat(records).isGreaterThan(1_000);
+        assertThat(records).isGreaterThan(steps / 3);
         assertThat(differences)
                 .allSatisfy((field, example) -> assertThat(manual.contains("`" + field + "`"))
                         .as(example)
                         .isTrue());
     }
 
-    private static void loadCoordinator(String address) throws Exception {
-        try (Admin admin = new KafkaClients(address).admin()) {
-            admin.listConsumerGroupOffsets("nobody").all().get();
+    private static boolean isSuccess(Map<String, String> response) {
+        return response.entrySet().stream()
+                .anyMatch(field ->
+                        field.getKey().endsWith("errorCode") && field.getValue().equals("0"));
+    }
+
+    private void prepare(Admin admin) throws Exception {
+        admin.createTopics(List.of(
+                        new NewTopic(BARRIER, 1, (short) 1),
+                        new NewTopic(RequestScript.PIPELINED, 2, (short) 1),
+                        new NewTopic(RequestScript.COMPACTED, 2, (short) 1)
+                                .configs(Map.of("cleanup.policy", "compact"))))
+                .all()
+                .get();
+        awaitApplied(admin);
+    }
+
+    /**
+     * A broker shows a change before all its parts have applied it, but only after they have applied the one before. The
+     * commit then waits for the group coordinator's writes.
+     */
+    private void awaitApplied(Admin admin) throws Exception {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, BARRIER);
+        for (int i = 0; i < 2; i++) {
+            var entry = new ConfigEntry("retention.ms", Integer.toString(1_000_000 + barrierCount++));
+            admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            Waiting.soon()
+                    .pollInterval(Duration.ofMillis(5))
+                    .ignoreExceptions()
+                    .until(() -> admin.describeConfigs(List.of(topic))
+                            .all()
+                            .get()
+                            .get(topic)
+                            .get(entry.name())
+                            .value()
+                            .equals(entry.value()));
         }
+        admin.alterConsumerGroupOffsets(BARRIER, Map.of(new TopicPartition(BARRIER, 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
     }
 
     /** Of two responses with different errors, only the errors are compared. */

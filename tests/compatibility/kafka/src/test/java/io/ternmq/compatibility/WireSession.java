@@ -10,8 +10,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -33,7 +35,7 @@ final class WireSession implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    /** Returns the values by paths such as {@code topics[0].errorCode}. */
+    /** Returns the values by paths such as {@code topics[0].errorCode}; none if the request has no response. */
     Map<String, String> call(ApiMessage request, int version) throws IOException, ReflectiveOperationException {
         var header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "script", 0);
         ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
@@ -42,6 +44,9 @@ final class WireSession implements AutoCloseable {
                         .putInt(bytes.remaining())
                         .put(bytes)
                         .array());
+        if (request instanceof ProduceRequestData produce && produce.acks() == 0) {
+            return Map.of();
+        }
         var in = new DataInputStream(socket.getInputStream());
         ByteBuffer input = ByteBuffer.wrap(in.readNBytes(in.readInt()));
         ApiMessageType type = ApiMessageType.fromApiKey(request.apiKey());
@@ -75,6 +80,15 @@ final class WireSession implements AutoCloseable {
         return bytes == null ? "null" : "'" + HexFormat.of().formatHex(Utils.toArray(bytes)) + "'";
     }
 
+    /** The order of topics, settings and partitions in a response has no meaning. */
+    private static String key(JsonNode element, int index) {
+        return Stream.of("name", "partitionIndex", "index")
+                .filter(element::has)
+                .map(field -> element.get(field).asText())
+                .findFirst()
+                .orElse(Integer.toString(index));
+    }
+
     private static void flatten(String path, JsonNode node, Map<String, String> fields) {
         if (node.isObject()) {
             node.properties()
@@ -82,7 +96,7 @@ final class WireSession implements AutoCloseable {
                             flatten((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue(), fields));
         } else if (node.isArray()) {
             for (int i = 0; i < node.size(); i++) {
-                flatten(path + "[" + node.get(i).path("name").asText(Integer.toString(i)) + "]", node.get(i), fields);
+                flatten(path + "[" + key(node.get(i), i) + "]", node.get(i), fields);
             }
         } else if (!node.isNull()) {
             fields.put(path, node.asText());
