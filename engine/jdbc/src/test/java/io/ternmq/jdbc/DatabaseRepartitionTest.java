@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.RecallResult;
 import io.ternmq.Retry;
+import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -98,6 +101,38 @@ class DatabaseRepartitionTest {
                     .start();
 
             await().atMost(PATIENCE).until(() -> done.size() == KEYS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL"})
+    void aDelayedMessageThatIsBeingCancelledIsNotReroutedAndHoldsNoOther(DatabaseKind kind) throws SQLException {
+        DatabaseServer database = DatabaseServer.shared(kind);
+        try (TernMQ mq = open(database);
+                Connection connection = database.connect()) {
+            Producer producer = mq.producer().timeout(PATIENCE).open();
+            mq.admin().putTopic("recalled", 2);
+            SendReceipt cancelled = producer.send(message("recalled", 0, 0).delay(Duration.ofHours(1)));
+            producer.send(message("recalled", 0, 1).delay(Duration.ofHours(1)));
+            mq.admin().putTopic("recalled", 5);
+            connection.setAutoCommit(false);
+            try (Connection pausing = database.connect();
+                    Statement statement = pausing.createStatement()) {
+                pausing.setAutoCommit(false);
+                statement.execute("SELECT 1 FROM repart_chore WHERE name = 'move' FOR UPDATE");
+                database.execute("UPDATE repart_waiting SET due = due - 3600000");
+                assertThat(mq.joining(connection).recall(cancelled)).isEqualTo(RecallResult.CANCELLED);
+                pausing.rollback();
+            }
+
+            consume(mq, "recalled");
+            await().atMost(PATIENCE).until(() -> !handled.isEmpty());
+            connection.commit();
+            mq.joining(connection).send(message("recalled", 0, 2));
+            connection.commit();
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(handled.values()).containsExactly(List.of(1, 2)));
         }
     }
 
