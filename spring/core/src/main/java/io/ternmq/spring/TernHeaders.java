@@ -33,5 +33,8 @@ public final class TernHeaders {
     /** The creation time by the sender's clock, an {@link java.time.Instant}. */
     public static final String SENT_AT = "ternmq_sent_at";
 
+    /** The {@link Acknowledgement}; only in a binding of Spring Cloud Stream whose {@code ack-mode} is manual. */
+    public static final String ACKNOWLEDGEMENT = "ternmq_acknowledgement";
+
     private TernHeaders() {}
 }

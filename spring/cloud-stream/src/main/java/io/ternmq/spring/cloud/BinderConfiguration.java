@@ -5,6 +5,7 @@ import io.ternmq.spring.boot.TernMQAutoConfiguration;
 import io.ternmq.spring.listener.TernListenerRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.stream.binder.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -21,7 +22,7 @@ public final class BinderConfiguration {
     BinderConfiguration() {}
 
     @Bean
-    TopicBinder ternMQBinder(TernMQ queue, TernListenerRegistry listeners) {
-        return new TopicBinder(queue, listeners);
+    TopicBinder ternMQBinder(TernMQ queue, TernListenerRegistry listeners, ApplicationContext context) {
+        return new TopicBinder(queue, listeners, new AckModes(context));
     }
 }

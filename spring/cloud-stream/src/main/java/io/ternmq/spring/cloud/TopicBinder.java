@@ -2,11 +2,14 @@ package io.ternmq.spring.cloud;
 
 import io.ternmq.TernMQ;
 import io.ternmq.spring.listener.TernListenerRegistry;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.binder.AbstractMessageChannelBinder;
 import org.springframework.cloud.stream.binder.BinderHeaders;
-import org.springframework.cloud.stream.binder.ConsumerProperties;
-import org.springframework.cloud.stream.binder.ProducerProperties;
+import org.springframework.cloud.stream.binder.BinderSpecificPropertiesProvider;
+import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
+import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
+import org.springframework.cloud.stream.binder.ExtendedPropertiesBinder;
 import org.springframework.cloud.stream.provisioning.ConsumerDestination;
 import org.springframework.cloud.stream.provisioning.ProducerDestination;
 import org.springframework.integration.core.MessageProducer;
@@ -14,20 +17,48 @@ import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
 
 /** Binds channels to topics. */
-final class TopicBinder extends AbstractMessageChannelBinder<ConsumerProperties, ProducerProperties, TopicProvisioner> {
+final class TopicBinder
+        extends AbstractMessageChannelBinder<
+                ExtendedConsumerProperties<AckMode>, ExtendedProducerProperties<Object>, TopicProvisioner>
+        implements ExtendedPropertiesBinder<MessageChannel, AckMode, Object> {
 
     private final TernMQ queue;
     private final TernListenerRegistry listeners;
+    private final AckModes ackModes;
 
-    TopicBinder(TernMQ queue, TernListenerRegistry listeners) {
+    TopicBinder(TernMQ queue, TernListenerRegistry listeners, AckModes ackModes) {
         super(BinderHeaders.STANDARD_HEADERS, new TopicProvisioner());
         this.queue = queue;
         this.listeners = listeners;
+        this.ackModes = ackModes;
+    }
+
+    /** A failure here stops the application's start, whereas one in {@link #createConsumerEndpoint} is only retried. */
+    @Override
+    public AckMode getExtendedConsumerProperties(String binding) {
+        return ackModes.of(binding);
+    }
+
+    @Override
+    public Object getExtendedProducerProperties(String binding) {
+        return Map.of();
+    }
+
+    @Override
+    public String getDefaultsPrefix() {
+        return AckModes.DEFAULTS_PREFIX;
+    }
+
+    @Override
+    public Class<? extends BinderSpecificPropertiesProvider> getExtendedPropertiesEntryClass() {
+        return BinderSpecificPropertiesProvider.class;
     }
 
     @Override
     protected MessageHandler createProducerMessageHandler(
-            ProducerDestination destination, ProducerProperties properties, @Nullable MessageChannel errors) {
+            ProducerDestination destination,
+            ExtendedProducerProperties<Object> properties,
+            @Nullable MessageChannel errors) {
         return message -> {
             var unused = queue.send(StreamMessageMapper.outgoing(destination.getName(), message));
         };
@@ -35,7 +66,7 @@ final class TopicBinder extends AbstractMessageChannelBinder<ConsumerProperties,
 
     @Override
     protected MessageProducer createConsumerEndpoint(
-            ConsumerDestination destination, @Nullable String group, ConsumerProperties properties) {
+            ConsumerDestination destination, @Nullable String group, ExtendedConsumerProperties<AckMode> properties) {
         TopicEndpoint endpoint = new TopicEndpoint(listeners, destination.getName(), group, properties);
         endpoint.setBeanFactory(getBeanFactory());
         return endpoint;

@@ -3,11 +3,15 @@ package io.ternmq.spring.cloud;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.Retry;
+import io.ternmq.spring.TernHeaders;
+import io.ternmq.spring.listener.PendingAcknowledgement;
 import io.ternmq.spring.listener.TernListenerRegistry;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.stream.binder.ConsumerProperties;
+import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.support.MessageBuilder;
 
 /**
  * Feeds the messages of a topic to a Spring Cloud Stream function. The endpoint is registered as a normal listener, so
@@ -21,10 +25,14 @@ final class TopicEndpoint extends MessageProducerSupport {
     private final TernListenerRegistry listeners;
     private final String topic;
     private final @Nullable String group;
-    private final ConsumerProperties properties;
+    private final ExtendedConsumerProperties<AckMode> properties;
 
     /** @param group null or empty for an anonymous binding, which receives every message in every process */
-    TopicEndpoint(TernListenerRegistry listeners, String topic, @Nullable String group, ConsumerProperties properties) {
+    TopicEndpoint(
+            TernListenerRegistry listeners,
+            String topic,
+            @Nullable String group,
+            ExtendedConsumerProperties<AckMode> properties) {
         this.listeners = listeners;
         this.topic = topic;
         this.group = group;
@@ -47,20 +55,33 @@ final class TopicEndpoint extends MessageProducerSupport {
     private void consume(ConsumerBuilder consumer) {
         if (properties.isBatchMode()) {
             consumer.onBatch(
-                    topic, Filter.all(), BATCH_MAX, messages -> sendMessage(StreamMessageMapper.incoming(messages)));
+                    topic, Filter.all(), BATCH_MAX, messages -> deliver(StreamMessageMapper.incoming(messages)));
         } else {
-            consumer.on(topic, message -> sendMessage(StreamMessageMapper.incoming(message)));
+            consumer.on(topic, message -> deliver(StreamMessageMapper.incoming(message)));
         }
         consumer.concurrency(properties.getConcurrency())
                 .retry(Retry.exponential(
                                 Duration.ofMillis(properties.getBackOffInitialInterval()),
                                 Duration.ofMillis(properties.getBackOffMaxInterval()))
-                        .attempts(properties.getMaxAttempts()));
+                        .attempts(properties.getMaxAttempts())
+                        .deadLetterOn(PendingAcknowledgement.DeadLetterRequestedException.class));
         if (isAnonymous()) {
             consumer.broadcast();
         } else if (properties.isPartitioned()) {
             consumer.ordered();
         }
+    }
+
+    private void deliver(Message<?> message) throws Exception {
+        if (properties.getExtension() == AckMode.AUTO) {
+            sendMessage(message);
+            return;
+        }
+        var ack = new PendingAcknowledgement();
+        sendMessage(MessageBuilder.fromMessage(message)
+                .setHeader(TernHeaders.ACKNOWLEDGEMENT, ack)
+                .build());
+        ack.await(PendingAcknowledgement.TIMEOUT);
     }
 
     @Override

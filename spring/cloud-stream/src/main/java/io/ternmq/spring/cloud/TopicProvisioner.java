@@ -1,13 +1,14 @@
 package io.ternmq.spring.cloud;
 
-import org.springframework.cloud.stream.binder.ConsumerProperties;
-import org.springframework.cloud.stream.binder.ProducerProperties;
+import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
+import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
 import org.springframework.cloud.stream.provisioning.ConsumerDestination;
 import org.springframework.cloud.stream.provisioning.ProducerDestination;
 import org.springframework.cloud.stream.provisioning.ProvisioningProvider;
 
 /** Maps destinations to topics, which are auto-created on first use. */
-final class TopicProvisioner implements ProvisioningProvider<ConsumerProperties, ProducerProperties> {
+final class TopicProvisioner
+        implements ProvisioningProvider<ExtendedConsumerProperties<AckMode>, ExtendedProducerProperties<Object>> {
 
     record Topic(String getName) implements ProducerDestination, ConsumerDestination {
 
@@ -19,12 +20,14 @@ final class TopicProvisioner implements ProvisioningProvider<ConsumerProperties,
     }
 
     @Override
-    public ProducerDestination provisionProducerDestination(String name, ProducerProperties properties) {
+    public ProducerDestination provisionProducerDestination(
+            String name, ExtendedProducerProperties<Object> properties) {
         return new Topic(name);
     }
 
     @Override
-    public ConsumerDestination provisionConsumerDestination(String name, String group, ConsumerProperties properties) {
+    public ConsumerDestination provisionConsumerDestination(
+            String name, String group, ExtendedConsumerProperties<AckMode> properties) {
         return new Topic(name);
     }
 }

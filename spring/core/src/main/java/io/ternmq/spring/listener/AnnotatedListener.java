@@ -106,7 +106,7 @@ final class AnnotatedListener {
                 method,
                 expressions
                         .duration("acknowledgeWithin", annotation.acknowledgeWithin())
-                        .orElse(ListenerCalls.ACKNOWLEDGE_WITHIN),
+                        .orElse(PendingAcknowledgement.TIMEOUT),
                 List.of(annotation.retry().only()));
         if (method.responds()) {
             require(batch == 0, "a return value for a batch (expected: void, or no batch)");

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Invokes a listener and maps its result or exception to acknowledge, retry or dead-letter. Thread-safe. */
 final class ListenerCalls {
 
-    /** The default time that a method has to use its {@code Acknowledgement} after returning. */
-    static final Duration ACKNOWLEDGE_WITHIN = Duration.ofMinutes(5);
-
     private static final byte[] NO_BODY = {};
 
     private final ListenerMethod method;

@@ -10,18 +10,21 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A listener's manual acknowledgement, which may arrive later. The handler thread waits for it, so the lease stays
- * alive. Thread-safe.
+ * alive. Public only for TernMQ's own integrations. Thread-safe.
  */
-final class PendingAcknowledgement implements Acknowledgement {
+public final class PendingAcknowledgement implements Acknowledgement {
+
+    /** The default time that a listener has to acknowledge after returning. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** Completes on an ack, or fails with the exception to report as the handler's failure. */
     private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
 
-    /**
-     * Thrown to dead-letter the message. {@link AnnotatedListener} configures the retry policy never to retry this
-     * exception.
-     */
-    static final class DeadLetterRequestedException extends RuntimeException {
+    /** Creates one that has no outcome yet. */
+    public PendingAcknowledgement() {}
+
+    /** Thrown to dead-letter the message. The consumer's retry policy must never retry this exception. */
+    public static final class DeadLetterRequestedException extends RuntimeException {
 
         DeadLetterRequestedException() {
             super("dead-lettered by the listener");
@@ -50,9 +53,10 @@ final class PendingAcknowledgement implements Acknowledgement {
     /**
      * Returns once the message is acknowledged.
      *
+     * @param timeout how long to wait
      * @throws Exception if it must be retried or dead-lettered
      */
-    void await(Duration timeout) throws Exception {
+    public void await(Duration timeout) throws Exception {
         try {
             boolean unused = outcome.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -177,7 +177,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         ListenerCalls calls = new ListenerCalls(
                 withMethodName(
                         method, () -> methodFactory.of(listenerBean.bean(), listenerBean.beanName(), method, false)),
-                ListenerCalls.ACKNOWLEDGE_WITHIN,
+                PendingAcknowledgement.TIMEOUT,
                 List.of());
         for (String group : groups) {
             List<ListenerDefinition> own = listeners.stream()

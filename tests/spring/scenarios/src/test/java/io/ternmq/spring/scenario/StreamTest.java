@@ -1,20 +1,26 @@
 package io.ternmq.spring.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
+import io.ternmq.spring.Acknowledgement;
+import io.ternmq.spring.TernHeaders;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import reactor.core.publisher.Flux;
 
 /** A function of Spring Cloud Stream between two topics. */
 class StreamTest {
@@ -35,6 +41,59 @@ class StreamTest {
                 return new Order(order.id(), order.books() * 2);
             };
         }
+    }
+
+    @SpringBootConfiguration
+    @WithoutDatabase
+    static class Reactive {
+        private final List<org.springframework.messaging.Message<String>> received = new CopyOnWriteArrayList<>();
+
+        @Bean
+        Consumer<Flux<org.springframework.messaging.Message<String>>> collectAll() {
+            return messages -> messages.subscribe(received::add);
+        }
+    }
+
+    private static ConfigurableApplicationContext startReactive(String ackMode) {
+        return SpringApplication.run(
+                Reactive.class,
+                "--ternmq.address=mem:",
+                "--spring.main.web-application-type=none",
+                "--spring.cloud.function.definition=collectAll",
+                "--spring.cloud.stream.bindings.collectAll-in-0.destination=orders",
+                "--spring.cloud.stream.bindings.collectAll-in-0.group=collecting",
+                "--spring.cloud.stream.bindings.collectAll-in-0.consumer.back-off-initial-interval=10",
+                "--spring.cloud.stream.ternmq.bindings.collectAll-in-0.consumer.ack-mode=" + ackMode);
+    }
+
+    @Test
+    void aReactiveFunctionMustChooseItsAckMode() {
+        assertThatThrownBy(() -> startReactive("").close())
+                .hasStackTraceContaining("collectAll-in-0.consumer.ack-mode: ''");
+        startReactive("auto").close();
+    }
+
+    @Test
+    void aReactiveFunctionDecidesEachMessagesOutcome() {
+        try (ConfigurableApplicationContext application = startReactive("manual")) {
+            TernMQ queue = application.getBean(TernMQ.class);
+            var received = application.getBean(Reactive.class).received;
+            queue.send(Message.to("orders").body("good"));
+            next(received, "good").nack(Duration.ZERO);
+            next(received, "good").ack();
+            queue.send(Message.to("orders").body("bad"));
+            next(received, "bad").deadLetter();
+
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> queue.admin().deadLetters("collecting").unresolved() == 1);
+        }
+    }
+
+    private static Acknowledgement next(List<org.springframework.messaging.Message<String>> received, String body) {
+        await().atMost(Duration.ofSeconds(25)).until(() -> !received.isEmpty());
+        var message = received.remove(0);
+        assertThat(message.getPayload()).isEqualTo(body);
+        return Objects.requireNonNull(message.getHeaders().get(TernHeaders.ACKNOWLEDGEMENT, Acknowledgement.class));
     }
 
     @Test
