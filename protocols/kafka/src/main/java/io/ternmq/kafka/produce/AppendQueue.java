@@ -57,7 +57,7 @@ final class AppendQueue {
 
     private record Partition(String topic, int index) {}
 
-    private record Queued(long number, Partition partition, PendingBatch batch) {}
+    private record Queued(long number, Partition partition, ArrivedBatch batch) {}
 
     /** A partition's batches in flight. */
     private static final class Chain {
@@ -73,7 +73,7 @@ final class AppendQueue {
     }
 
     /** Call {@link #advance} after the last batch of a request. */
-    void add(PendingBatch batch) {
+    void add(ArrivedBatch batch) {
         waiting.add(new Queued(nextNumber++, new Partition(batch.topic().name(), batch.partition()), batch));
     }
 
@@ -119,7 +119,7 @@ final class AppendQueue {
 
     /** Returns the number of bytes that it has decoded. */
     private long start(Queued queued) {
-        PendingBatch pending = queued.batch;
+        ArrivedBatch pending = queued.batch;
         RejectedException earlierFailure = fenced.get(queued.partition);
         if (earlierFailure != null) {
             pending.fail(earlierFailure);

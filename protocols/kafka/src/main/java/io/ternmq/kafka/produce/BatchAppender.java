@@ -33,7 +33,7 @@ final class BatchAppender {
     }
 
     /** @throws InvalidBatchException if the batch can never be stored */
-    ProducedBatch decode(PendingBatch pending) {
+    ProducedBatch decode(ArrivedBatch pending) {
         return new ProducedBatch(
                 pending.topic().name(),
                 pending.topic().queue(pending.partition()),
@@ -47,7 +47,7 @@ final class BatchAppender {
     }
 
     /** Makes one attempt. The result is the base offset. */
-    void append(KafkaConnection client, PendingBatch pending, ProducedBatch batch, Callback<Long> callback) {
+    void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Long> callback) {
         long bytes = heapBytes(batch);
         if (bytes > BATCH_HEAP_BYTES_MAX) {
             callback.onRejected(new RejectedException(

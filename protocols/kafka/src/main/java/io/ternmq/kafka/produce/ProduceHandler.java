@@ -61,9 +61,9 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                 }
                 KafkaError error = check(client, request.acks(), data.name(), topic, index);
                 if (topic == null || error != KafkaError.NONE) {
-                    result.accept(PendingBatch.failed(index, error, null));
+                    result.accept(ArrivedBatch.failed(index, error, null));
                 } else {
-                    queue.add(new PendingBatch(topic, index, records, request.acks() != 0, isRetry, result));
+                    queue.add(new ArrivedBatch(topic, index, records, request.acks() != 0, isRetry, result));
                 }
             }
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param isRetry see {@link RejectedBatches}
  * @param result called once, unless the connection closes
  */
-record PendingBatch(
+record ArrivedBatch(
         TopicPartitions topic,
         int partition,
         ByteBuffer records,
