@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +158,19 @@ class IdempotentProducerTest {
         assertThat(send(new BatchLink(1, BatchLink.NONE, true), new ProducerSequence(1, 0, 1), "b"))
                 .isEqualTo(1L);
         assertThat(send(1, 0, 2, "c")).isEqualTo(2L);
+    }
+
+    @Test
+    void producersLeaveMemoryForDeduplicationAndTransactions() {
+        MemoryAccount memory = shard.shard().memory();
+        memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - 50_000);
+
+        List<Object> results = LongStream.range(0, 100)
+                .mapToObj(producer -> send(producer, 0, 0, "a"))
+                .toList();
+
+        assertThat(results).startsWith(0L).endsWith(ErrorCode.BUSY);
+        assertThat(memory.availableBytes(MemoryUse.TRANSACTIONS)).isGreaterThan(10_000);
     }
 
     @Test
