@@ -45,8 +45,18 @@ public interface TimerAdmin {
     /**
      * @param handle its recall handle; empty if the message was sent with a delay level, because such a message cannot
      *     be cancelled or rescheduled
+     * @param flag RocketMQ's application-defined flag; only {@link #pending} sets it
      */
-    record TimedMessage(String handle, @Name String topic, Instant deliverAt, MessageView message) {}
+    record TimedMessage(
+            String handle,
+            @Name String topic,
+            Instant deliverAt,
+            MessageView message,
+            @Nullable Integer flag) {
+        public TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {
+            this(handle, topic, deliverAt, message, null);
+        }
+    }
 
     /** @param complete false if there were too many to examine them all */
     record Listing(List<TimedMessage> messages, boolean complete) {}

@@ -39,6 +39,26 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     TopicView createWithTotal(@Name String name, int partitions, Change change);
 
+    /**
+     * Creates a topic with default settings, whose partitions are numbered by a {@link #partitionMap}. Throws if the
+     * topic exists, or if the map has more shards than the server.
+     *
+     * @param partitions counted over all shards
+     */
+    @Audited(
+            value = "topic create",
+            parameters = {"subject", "total partitions", "partition map"})
+    @Requires(Role.APPLICATION)
+    default TopicView createWithMap(@Name String name, int partitions, String map) {
+        throw AdminException.unsupported("a partition map");
+    }
+
+    /** Returns how the topic's partitions are numbered across shards, in the stored form, such as {@code 2x8,3}. */
+    @Requires(Role.APPLICATION)
+    default String partitionMap(@Name String name) {
+        throw AdminException.unsupported("a partition map");
+    }
+
     /** Adds partitions, up to a number that is counted over all shards. Throws if that number is not possible. */
     @Audited(
             value = "topic set",

@@ -45,9 +45,23 @@ class MessageFormatTest {
     }
 
     @Test
+    void showsBinaryKeysAndTagsAsHex() {
+        Map.of(
+                        Map.of("KEYS", "\0\33"),
+                        "keys=0x001b",
+                        Map.of("__TERN_KEY", "b/wo"),
+                        "keys=0xff0a",
+                        Map.of("TAGS", "a\n"),
+                        "tag=0x610a")
+                .forEach((properties, shown) -> assertThat(MessageFormat.line(
+                                new MessageDetails("T", 3, 7, "00", 1, 2, 0, properties, new byte[] {'a'}), false))
+                        .endsWith(shown + "  a"));
+    }
+
+    @Test
     void aDeliveredRetryShowsItsOriginalTopicButADeadLetterDoesNot() {
         Map.of("%RETRY%billing", "orders", "%DLQ%billing", "%DLQ%billing").forEach((stored, shown) -> {
-            var origin = new Origin("broker-a", stored, 0, null, 0, Map.of(), false);
+            var origin = new Origin("broker-a", stored, 0, null, 0, Map.of(), false, 0);
             var message = new StoredMessage(
                     new Partition("orders", "broker-a", 0),
                     0,

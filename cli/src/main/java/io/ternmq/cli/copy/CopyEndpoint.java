@@ -14,12 +14,16 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +39,7 @@ public final class CopyEndpoint {
     private final Engine engine;
     private final Duration timeout;
     private final boolean isDatabase;
+    private final Map<String, Boolean> keepsBatchTimes = new HashMap<>();
     private CompletableFuture<?> sendsEnded = CompletableFuture.completedFuture(null);
 
     /** @param timeout of each request */
@@ -112,6 +117,80 @@ public final class CopyEndpoint {
                 .toList());
     }
 
+    /** Returns a topic's partition map. A server that is too old to report it is assumed to have gained no shard. */
+    PartitionMap partitionMap(String topic, List<Partition> partitions) {
+        return ifSupported(admin -> PartitionMap.parse(admin.topics().partitionMap(topic)))
+                .orElseGet(() -> PartitionMap.over((int) Math.max(
+                        1, partitions.stream().map(Partition::broker).distinct().count())));
+    }
+
+    NumberedPartitions numbered(String topic, List<Partition> partitions) {
+        return GroupTopics.contains(topic)
+                ? NumberedPartitions.inRouteOrder(partitions)
+                : NumberedPartitions.of(partitions, admin(ServerAdmin::shards), partitionMap(topic, partitions));
+    }
+
+    /** Returns the partitions that a copy may write. */
+    NumberedPartitions writable(String topic) {
+        NumberedPartitions listed = numbered(topic, partitions(topic, PartitionView::writable));
+        List<String> shards = admin(ServerAdmin::shards);
+        // A shard lists a new topic's partitions until it learns that the map leaves it out.
+        return GroupTopics.contains(topic)
+                ? listed
+                : NumberedPartitions.of(
+                        listed.route().stream()
+                                .filter(partition -> listed.map().hasShard(shards.indexOf(partition.broker())))
+                                .toList(),
+                        shards,
+                        listed.map());
+    }
+
+    /** Like {@link #admin}, but returns empty if the engine, or its release, lacks an operation. */
+    <T> Optional<T> ifSupported(Function<ServerAdmin, T> operations) {
+        try {
+            return Optional.of(admin(operations));
+        } catch (AdminException rejection) {
+            if (!rejection.code().equals("unsupported")) {
+                throw rejection;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Sends copies in order, so that a failure leaves no gap, and registers them for {@link #awaitSends}. */
+    CompletableFuture<?> send(Partition partition, List<OutgoingMessage> batch) {
+        int from = 0;
+        for (int to = 1; to < batch.size(); to++) {
+            if (batch.get(to).sentMs(0) != batch.get(from).sentMs(0) && !keepsBatchTimes(partition)) {
+                Object unused = await(sendAtomically(partition, batch.subList(from, to)));
+                from = to;
+            }
+        }
+        return sendAtomically(partition, batch.subList(from, batch.size()));
+    }
+
+    /** A single message is sent unbatched: it may be delayed or need compression, which batches do not allow. */
+    private CompletableFuture<?> sendAtomically(Partition partition, List<OutgoingMessage> batch) {
+        return batch.size() == 1
+                ? sending(engine.send(partition, batch.get(0)))
+                : sending(engine.send(partition, batch));
+    }
+
+    /** The releases that do not report partition maps store one timestamp for a whole batch. */
+    private boolean keepsBatchTimes(Partition partition) {
+        return isDatabase
+                || keepsBatchTimes.computeIfAbsent(
+                        partition.broker(),
+                        shard -> ifSupported(
+                                        admin -> admin.shard(shard).topics().partitionMap(partition.topic()))
+                                .isPresent());
+    }
+
+    /** Visits the messages at a partition's last offsets. */
+    void readNewest(Partition partition, int countMax, Consumer<StoredMessage> action) {
+        long unused = readFrom(partition, range(partition).end() - countMax, action);
+    }
+
     OffsetRange range(Partition partition) {
         return await(engine.range(partition));
     }
@@ -145,15 +224,9 @@ public final class CopyEndpoint {
 
     /** Returns a group's checkpoint, which is empty if the server is too old to report one. */
     OffsetAdmin.Checkpoint checkpoint(String group, Partition partition) {
-        try {
-            return admin(admin ->
-                    admin.shard(partition.broker()).offsets().checkpoint(group, partition.topic(), partition.id()));
-        } catch (AdminException rejection) {
-            if (!rejection.code().equals("unsupported")) {
-                throw rejection;
-            }
-            return new OffsetAdmin.Checkpoint(0, List.of());
-        }
+        return ifSupported(admin ->
+                        admin.shard(partition.broker()).offsets().checkpoint(group, partition.topic(), partition.id()))
+                .orElse(new OffsetAdmin.Checkpoint(0, List.of()));
     }
 
     /** Visits the messages from an offset to the current end, and returns the next offset. */

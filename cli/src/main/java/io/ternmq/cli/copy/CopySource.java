@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What a copy needs from its source beyond reading partitions and offsets. */
 public interface CopySource {
@@ -17,6 +18,9 @@ public interface CopySource {
 
     /** Returns the partitions of an existing topic, sorted. */
     List<Partition> partitions(String topic);
+
+    /** Returns whether Kafka's clients can use the source, and so know its partitions by their numbers. */
+    boolean hasPartitionNumbers();
 
     List<SourceGroup> groups();
 
@@ -43,6 +47,13 @@ public interface CopySource {
      */
     record SourceGroup(String name, GroupAdmin.Change settings, Set<String> topics, boolean isBusy) {}
 
-    /** @param topic the destination topic; for a retry, {@code message.partition()} names the original topic */
-    record Delayed(String topic, long dueMs, StoredMessage message) {}
+    /**
+     * @param topic the destination topic; for a retry, {@code message.partition()} names the original topic
+     * @param partition the destination partition; null if it is unknown
+     */
+    record Delayed(
+            String topic,
+            long dueMs,
+            StoredMessage message,
+            @Nullable Partition partition) {}
 }

@@ -5,7 +5,6 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
@@ -58,14 +57,36 @@ final class DefinitionCopy {
      * Creates a topic unless it exists. Its settings are applied only after its messages are copied, because they could
      * reject, deduplicate or repartition those messages.
      */
-    PartitionLayout layOut(String topic, TopicAdmin.Change settings, List<Partition> sources, boolean exists) {
+    PartitionLayout layOut(
+            String topic,
+            TopicAdmin.Change settings,
+            NumberedPartitions sources,
+            PartitionMatch.Sampler sampler,
+            boolean exists) {
         PartitionLayout.Kind kind = kindOf(topic, settings);
         if (!exists) {
-            int partitions =
-                    kind.perShard(sources, to.admin(ServerAdmin::shards).size());
-            put(topic, new TopicAdmin.Change(partitions, null, null, null, null, null));
+            create(topic, kind, sources);
         }
-        return new PartitionLayout(sources, to.partitions(topic, PartitionView::writable), kind);
+        NumberedPartitions targets = to.writable(topic);
+        return new PartitionLayout(
+                sources.route(), targets.route(), kind, new PartitionMatch(sources, targets, sampler, notices));
+    }
+
+    private void create(String topic, PartitionLayout.Kind kind, NumberedPartitions sources) {
+        int shards = to.admin(ServerAdmin::shards).size();
+        boolean isCreated = kind == PartitionLayout.Kind.KEYED
+                && shards > 1
+                && to.ifSupported(admin -> admin.topics()
+                                .createWithMap(
+                                        topic,
+                                        sources.size(),
+                                        sources.mapFor(shards).toString()))
+                        .or(() -> to.ifSupported(
+                                admin -> admin.topics().createWithTotal(topic, sources.size(), TopicAdmin.Change.NONE)))
+                        .isPresent();
+        if (!isCreated) {
+            put(topic, new TopicAdmin.Change(kind.perShard(sources.route(), shards), null, null, null, null, null));
+        }
     }
 
     /**

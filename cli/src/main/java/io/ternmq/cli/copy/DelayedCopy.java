@@ -1,10 +1,8 @@
 package io.ternmq.cli.copy;
 
-import io.ternmq.Message;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.AdminException;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
@@ -78,7 +76,7 @@ final class DelayedCopy {
             if (mark != null
                     && mark.isWaiting()
                     && topics.apply(message.partition().topic()) != null) {
-                WaitingCopies.Copy copy = sides.waiting().get(mark.source(), mark.position(), message);
+                WaitingCopies.Copy copy = sides.waiting().inTarget(mark, message);
                 String offsetId = timer.message().offsetId();
                 String firstId = firstIds.computeIfAbsent(copy, first -> offsetId);
                 if (copy.handle == null) {
@@ -104,7 +102,8 @@ final class DelayedCopy {
         if (topic == null) {
             return false;
         }
-        WaitingCopies.Copy copy = listed(CopyMark.DELAYED + delayed.topic(), delayed.dueMs(), delayed.message());
+        WaitingCopies.Copy copy =
+                sides.waiting().inSource(CopyMark.DELAYED + delayed.topic(), delayed.dueMs(), delayed.message());
         if (!copy.isInTarget() && !mayWait) {
             send(copy, delayed, topic, Map.of());
         }
@@ -125,21 +124,15 @@ final class DelayedCopy {
         if (topic == null || topics.apply(origin) == null) {
             return false;
         }
-        WaitingCopies.Copy copy = listed(CopyMark.RETRY + group, message.attempt(), message);
+        WaitingCopies.Copy copy = sides.waiting().inSource(CopyMark.RETRY + group, message.attempt(), message);
         if (!copy.isInTarget()) {
             send(
                     copy,
-                    new CopySource.Delayed(destination, dueMs, message),
+                    new CopySource.Delayed(destination, dueMs, message, null),
                     topic,
                     isDatabase ? Map.of(PropertyNames.RETRY_GROUP, group) : Map.of(PropertyNames.RETRY_TOPIC, origin));
         }
         return !copy.isInTarget();
-    }
-
-    private WaitingCopies.Copy listed(String source, long position, StoredMessage message) {
-        WaitingCopies.Copy copy = sides.waiting().get(source, position, message);
-        copy.isListed = true;
-        return copy;
     }
 
     private void send(
@@ -149,15 +142,15 @@ final class DelayedCopy {
         }
         copy.isSent = true;
         StoredMessage stored = delayed.message();
-        Message message = CopiedMessages.marked(
-                        CopiedMessages.headers(stored, delayed.topic()), stored, copy.source, copy.position)
-                .deliverAt(Instant.ofEpochMilli(delayed.dueMs()));
+        var content = MessageContent.of(stored);
+        Map<String, String> added = content.mark(copy.source, copy.position);
+        added.putAll(reserved);
         Engine engine = sides.to().engine();
         topic.prepareSend();
         inFlight.add(sides.to()
                 .sending(engine.send(
-                        topic.layout().targetOf(message, stored.id()),
-                        new OutgoingMessage(stored.id(), message, stored.body(), reserved))));
+                        topic.layout().place(delayed.partition(), content.routing(delayed.topic()), stored.id()),
+                        content.copy(sides.to(), delayed.topic(), Instant.ofEpochMilli(delayed.dueMs()), added))));
         inFlightBytes += stored.body().length;
         if (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
             flush();
@@ -206,7 +199,9 @@ final class DelayedCopy {
                 source.startsWith(CopyMark.RETRY) ? "retries" : "delayed",
                 source.substring(source.indexOf(':') + 1),
                 copies.size(),
-                copies.stream().filter(WaitingCopies.Copy::isInTarget).count())));
+                copies.stream()
+                        .filter(copy -> copy.isInTarget() && copy.isIntact())
+                        .count())));
         return counts;
     }
 }

@@ -9,19 +9,21 @@ import io.ternmq.admin.NameEscaping;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a topic's source partitions to its target partitions.
  *
- * <p>If the source has {@code n} partitions, the target has a multiple of {@code n}. Target partition {@code t} gets
- * messages only from source partition {@code t mod n}, so every offset can be translated exactly. The partitioner also
+ * <p>A topic that the copy creates has the source's {@code n} partitions; an existing one may have a multiple. A target
+ * partition gets messages from only one source partition, so every offset can be translated exactly: from that of the
+ * same number, or from that at its index in the route modulo {@code n} ({@link PartitionMatch}). The partitioner also
  * uses a modulo, so a key's copied messages and its future messages share a partition. Source partitions are merged
  * only in priority topics and dead-letter topics, where the partition number has a fixed meaning.
  *
  * @param sources sorted
  * @param targets sorted
  */
-record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind kind) {
+record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind kind, PartitionMatch match) {
     private static final QueueSelector BY_KEY = QueueSelectors.byKey();
 
     enum Kind {
@@ -45,7 +47,8 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         }
     }
 
-    PartitionLayout {
+    /** Throws unless offsets can be translated. */
+    void requireFit() {
         boolean fits = switch (kind) {
             case KEYED -> targets.size() % sources.size() == 0;
             case PRIORITIES -> kind.perShard(targets, 1) == kind.perShard(sources, 1);
@@ -66,21 +69,50 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
             case KEYED -> {
                 Partition byKey = BY_KEY.select(message, targets);
                 // if the producer chose the source partition explicitly, the key may hash to a different one
-                yield Collections.binarySearch(targets, byKey) % sources.size() == index ? byKey : targets.get(index);
+                yield match.byNumber(source)
+                        .orElse(
+                                Collections.binarySearch(targets, byKey) % sources.size() == index
+                                        ? byKey
+                                        : targets.get(index));
             }
             case PRIORITIES -> withPriority(source.id(), source.broker().hashCode());
             case SINGLE -> targets.get(0);
         };
     }
 
+    /**
+     * Returns the target partition of a message whose offset is not translated: a delayed or an appended one.
+     *
+     * @param source null if it is unknown
+     */
+    Partition place(@Nullable Partition source, Message message, String id) {
+        int index = source == null ? -1 : Collections.binarySearch(sources, source);
+        if (source == null
+                || index < 0
+                || kind != Kind.KEYED
+                || message.orderingGroup().isPresent()) {
+            return targetOf(message, id);
+        }
+        boolean followsKey = targets.size() != sources.size() && BY_KEY.isBound(message);
+        return match.byNumber(source)
+                .orElseGet(() -> followsKey ? targetOf(message, id) : targets.get(index % targets.size()));
+    }
+
     /** Returns the target partition for a message that has no source partition yet. */
-    Partition targetOf(Message message, String id) {
+    private Partition targetOf(Message message, String id) {
         if (kind == Kind.PRIORITIES && message.orderingGroup().isEmpty()) {
             return withPriority(Math.min(message.priority(), kind.perShard(targets, 1) - 1), id.hashCode());
         }
         return BY_KEY.isBound(message)
                 ? BY_KEY.select(message, targets)
                 : targets.get(Math.floorMod(id.hashCode(), targets.size()));
+    }
+
+    /** Returns whether later messages of the ordering group go to another partition. */
+    boolean isStray(Message message, Partition target) {
+        return kind == Kind.KEYED
+                && message.orderingGroup().isPresent()
+                && !BY_KEY.select(message, targets).equals(target);
     }
 
     private Partition withPriority(int priority, int hash) {

@@ -113,7 +113,12 @@ public final class QueueCopy {
         for (String name : added) {
             TopicAdmin.Change settings = settingsOf(name);
             List<Partition> sources = GroupTopics.isRetries(name) ? List.of() : sourcePartitions(name);
-            PartitionLayout layout = definitions.layOut(name, settings, sources, existing.containsKey(name));
+            NumberedPartitions numbered = sides.source().hasPartitionNumbers()
+                    ? sides.from().numbered(name, sources)
+                    : NumberedPartitions.inRouteOrder(sources);
+            PartitionLayout layout =
+                    definitions.layOut(name, settings, numbered, sides.from()::readNewest, existing.containsKey(name));
+            layout.requireFit();
             var topic = new TopicCopy(
                     name, sides, layout, DefinitionCopy.isCompacted(settings), () -> definitions.unset(name));
             topic.readBack();
@@ -371,6 +376,12 @@ public final class QueueCopy {
             if (!GroupTopics.isRetries(name)) {
                 CopyCount count = topic.compare();
                 counts.add(count);
+                if (topic.strayCount() > 0) {
+                    notices.accept(
+                            "topic '" + NameEscaping.unescape(name) + "': " + topic.strayCount()
+                                    + " ordered messages are not in the partition that their key has now, as after a change"
+                                    + " of the partition count; unless they are consumed, later ones can overtake them in the target");
+                }
                 if (!count.isSame() && topic.unreadable() > 0) {
                     notices.accept("topic '" + NameEscaping.unescape(name) + "': the source could not return "
                             + topic.unreadable() + " of its messages, which are corrupt or were deleted during the"

@@ -12,6 +12,7 @@ import io.ternmq.client.admin.SystemNames;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.message.Origin;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +93,11 @@ final class RocketMqSource implements CopySource {
     @Override
     public List<Partition> partitions(String topic) {
         return connection.readableQueues(topic);
+    }
+
+    @Override
+    public boolean hasPartitionNumbers() {
+        return false;
     }
 
     @Override
@@ -230,7 +236,12 @@ final class RocketMqSource implements CopySource {
         if (isPacked(message.partition(), message)) {
             throw CopiedMessages.codecMissing(message.id(), topic);
         }
-        return new Delayed(topic, dueMs, CopiedMessages.inTopic(message, reserved(message, PropertyNames.RETRY_TOPIC)));
+        int queueId = (int) MessageProperties.number(reserved(message, PropertyNames.REAL_QUEUE_ID), -1);
+        return new Delayed(
+                topic,
+                dueMs,
+                CopiedMessages.inTopic(message, reserved(message, PropertyNames.RETRY_TOPIC)),
+                new Partition(topic, message.partition().broker(), queueId));
     }
 
     /** RocketMQ does not record which dead letters were sent again. */

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The content of a target partition, as read back from the target. Sends are never assumed to have succeeded. */
@@ -29,7 +30,7 @@ final class TargetPartition {
 
         private long seen;
         long lastOffset = -1;
-        int lastChecksum;
+        long lastFingerprint;
         /** This count and {@link #checksums} cover only the messages that the source still retains. */
         long count;
 
@@ -73,18 +74,30 @@ final class TargetPartition {
 
     private void add(StoredMessage message, CopyMark mark, long retainedFrom) {
         Part part = part(mark.source());
-        int checksum = CopiedMessages.checksum(message);
+        var content = MessageContent.of(message);
         if (mark.position() >= retainedFrom) {
             part.count++;
-            part.checksums += checksum;
+            part.checksums += content.checksum(mark.position(), partition);
         }
         if (mark.position() > part.lastOffset) {
             part.lastOffset = mark.position();
-            part.lastChecksum = checksum;
+            part.lastFingerprint = content.fingerprint();
             if (part.seen++ % INDEX_INTERVAL == 0) {
                 part.index.put(mark.position(), message.offset());
             }
         }
+    }
+
+    /** Reads the partition again, and returns the sum of the checksums of the selected copies. */
+    long checksums(Predicate<CopyMark> isSelected) {
+        long[] sum = {0};
+        long unused = target.readFrom(partition, begin, message -> {
+            CopyMark mark = CopyMark.of(message);
+            if (mark != null && isSelected.test(mark)) {
+                sum[0] += MessageContent.of(message).checksum(mark.position(), partition);
+            }
+        });
+        return sum[0];
     }
 
     /** Returns how many messages the target's retention has deleted during this run. */

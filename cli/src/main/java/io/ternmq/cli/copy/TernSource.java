@@ -15,10 +15,13 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.client.admin.SystemNames;
 import io.ternmq.client.message.Origin;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -53,6 +56,11 @@ final class TernSource implements CopySource {
     }
 
     @Override
+    public boolean hasPartitionNumbers() {
+        return !endpoint.isDatabase();
+    }
+
+    @Override
     public List<SourceGroup> groups() {
         return endpoint.admin(admin -> Page.all(page -> admin.groups().list("", GroupAdmin.Sort.NAME, page)).stream()
                 .filter(group -> !SystemNames.isGroup(group.name()))
@@ -80,11 +88,16 @@ final class TernSource implements CopySource {
 
     @Override
     public void forEachDelayed(Consumer<Delayed> action) {
+        String firstShard = endpoint.admin(ServerAdmin::shards).get(0);
         endpoint.forEachTimer(timer -> {
             if (timer.message().packed()) {
                 throw CopiedMessages.codecMissing(timer.message().id(), timer.topic());
             }
-            action.accept(new Delayed(timer.topic(), timer.deliverAt().toEpochMilli(), CopiedMessages.stored(timer)));
+            MessageView view = timer.message();
+            var partition = new Partition(timer.topic(), Objects.requireNonNullElse(view.broker(), firstShard), (int)
+                    MessageProperties.number(view.properties().get(PropertyNames.REAL_QUEUE_ID), view.partition()));
+            action.accept(new Delayed(
+                    timer.topic(), timer.deliverAt().toEpochMilli(), CopiedMessages.stored(timer), partition));
         });
     }
 

@@ -1,21 +1,19 @@
 package io.ternmq.cli.copy;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.Message;
 import io.ternmq.Partition;
-import io.ternmq.QueueSelector;
-import io.ternmq.QueueSelectors;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.partition.PartitionMap;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicAppend {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int IN_FLIGHT_MAX = 64;
-    /** The heap to have per message of the target. Its fingerprint takes half of this while the array is built. */
+    /** The heap to have per message of the target. Its two hashes take up to three quarters of this. */
     private static final int HEAP_BYTES_PER_MESSAGE = 32;
-
-    private static final QueueSelector BY_KEY = QueueSelectors.byKey();
 
     private final List<Source> sources;
     private final CopyEndpoint to;
@@ -47,25 +46,42 @@ public final class TopicAppend {
     private final Consumer<String> notices;
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private boolean isCreated;
-    /** Whether the target has as many partitions as the source. Not every producer maps keys as TernMQ does. */
-    private boolean keepsPartitions;
-    /** The sorted fingerprints of the target's messages. */
-    private long[] present = {};
+    private BiPredicate<String, Long> isCancelled = (id, dueMs) -> false;
+    /** The fingerprints of the messages that the target had before. */
+    private HashMultiset present = new HashMultiset(LongStream.empty());
+    /** The checksums of the target's messages afterwards. */
+    private HashMultiset appended = present;
 
-    private final BitSet matched = new BitSet();
+    private long cancelledCount;
+    private long delayedCount;
     private long count;
     private long missingCount;
 
     /** One source, or one shard of it. */
     public record Source(CopySource catalog, CopyEndpoint endpoint) {}
 
-    /** Both topic names are escaped. */
+    /**
+     * Both topic names are escaped.
+     *
+     * @param sources one source, or its shards by number
+     */
     public TopicAppend(List<Source> sources, CopyEndpoint to, String topic, String target, Consumer<String> notices) {
         this.sources = sources;
         this.to = to;
         this.topic = topic;
         this.target = target;
         this.notices = notices;
+    }
+
+    /** Leaves out the delayed messages, by id and due time, that were cancelled after the time that the source shows. */
+    public TopicAppend withoutCancelled(BiPredicate<String, Long> cancelled) {
+        isCancelled = cancelled;
+        return this;
+    }
+
+    /** Returns how many delayed messages were appended. */
+    public long delayedCount() {
+        return delayedCount;
     }
 
     /** Appends what the target lacks, and returns how many of the source's messages it then has. */
@@ -82,29 +98,36 @@ public final class TopicAppend {
         var definitions = new DefinitionCopy(to, notices);
         Optional<TopicView> existing =
                 to.topics().stream().filter(view -> view.name().equals(target)).findFirst();
-        List<Partition> all = having.stream()
-                .flatMap(source -> source.catalog.partitions(topic).stream())
-                .toList();
-        if (existing.isEmpty()) {
-            PartitionLayout unused = definitions.layOut(target, settings, all, false);
-            isCreated = true;
-        }
-        List<Partition> targets = to.partitions(target, PartitionView::writable);
+        TopicAdmin.Change effective = existing.filter(view -> !isCreated)
+                .map(view -> new TopicAdmin.Change(null, null, null, null, null, view.attributes()))
+                .orElse(settings);
+        Map<Partition, SourcePartition> partitions = new LinkedHashMap<>();
+        NumberedPartitions all = findPartitions(having, partitions);
+        isCreated |= existing.isEmpty();
+        PartitionLayout layout = definitions.layOut(
+                target,
+                effective,
+                all,
+                (name, countMax, action) -> {
+                    SourcePartition found = Objects.requireNonNull(partitions.get(name));
+                    found.source.endpoint.readNewest(found.partition, countMax, action);
+                },
+                existing.isPresent());
+        List<Partition> targets = layout.targets();
         if (targets.isEmpty()) {
             throw new InvalidRequestException("topic '" + NameEscaping.unescape(target)
                     + "' in the target is not writable; make it writable, and repeat the copy");
         }
-        TopicAdmin.Change effective = existing.filter(view -> !isCreated)
-                .map(view -> new TopicAdmin.Change(null, null, null, null, null, view.attributes()))
-                .orElse(settings);
-        var layout = new PartitionLayout(targets, targets, DefinitionCopy.kindOf(target, effective));
-
-        readTarget(!isCreated && DefinitionCopy.isCompacted(effective));
-        keepsPartitions = targets.size() == all.size();
+        present = readTarget(!isCreated && DefinitionCopy.isCompacted(effective), MessageContent::fingerprint);
+        appended = new HashMultiset(LongStream.empty());
         compare(having, layout);
         flush();
-        readTarget(false);
+        appended = readTarget(false, MessageContent::checksum);
         compare(having, null);
+        if (cancelledCount > 0) {
+            notices.accept(cancelledCount + " delayed messages were cancelled after the restore point, and stay"
+                    + " cancelled; to get them, recover the topic under another name with --as");
+        }
         if (isCreated) {
             definitions.set(target, settings);
         } else {
@@ -115,18 +138,54 @@ public final class TopicAppend {
             }
         }
         if (missingCount > 0) {
-            notices.accept(missingCount + " messages are not in the target, whose deduplication or retention may have"
-                    + " dropped them; recover the topic under another name with --as");
+            notices.accept(missingCount + " messages differ or are missing in the target, whose deduplication or"
+                    + " retention may have dropped them; recover the topic under another name with --as");
         }
         return new CopyCount("messages", target, count, count - missingCount);
     }
 
-    private void readTarget(boolean isCompacted) {
+    private record SourcePartition(Source source, Partition partition) {}
+
+    /** @param found receives the partitions by their {@linkplain #qualified qualified} names */
+    private NumberedPartitions findPartitions(List<Source> having, Map<Partition, SourcePartition> found) {
+        for (Source source : having) {
+            source.catalog
+                    .partitions(topic)
+                    .forEach(partition ->
+                            found.put(qualified(source, partition), new SourcePartition(source, partition)));
+        }
+        List<Partition> all = new ArrayList<>(found.keySet());
+        Source first = having.get(0);
+        if (sources.size() == 1) {
+            return first.catalog.hasPartitionNumbers()
+                    ? first.endpoint.numbered(topic, all)
+                    : NumberedPartitions.inRouteOrder(all);
+        }
+        PartitionMap map = first.endpoint.partitionMap(topic, all);
+        // Every shard has a topic's queues, also if the map leaves it out.
+        int shardCount = found.values().stream()
+                .filter(each -> each.source.endpoint.range(each.partition).end() > 0)
+                .mapToInt(each -> sources.indexOf(each.source) + 1)
+                .reduce(map.shardCount(), Math::max);
+        List<String> shards =
+                IntStream.range(0, shardCount).mapToObj(Integer::toString).toList();
+        all.removeIf(partition -> !shards.contains(partition.broker()));
+        return NumberedPartitions.of(all, shards, shardCount == map.shardCount() ? map : PartitionMap.over(shardCount));
+    }
+
+    /** Shards that are opened separately all have the same broker name, so their numbers replace it. */
+    private Partition qualified(Source source, Partition partition) {
+        return sources.size() == 1
+                ? partition
+                : new Partition(topic, Integer.toString(sources.indexOf(source)), partition.id());
+    }
+
+    private HashMultiset readTarget(boolean isCompacted, ToLongFunction<MessageContent> hash) {
         to.awaitSends();
         inFlight.clear();
         long countMax = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE;
         long[] read = {0};
-        LongStream.Builder fingerprints = LongStream.builder();
+        LongStream.Builder hashes = LongStream.builder();
         Consumer<StoredMessage> add = message -> {
             if (isCompacted && CopyMark.of(message) == null) {
                 throw new InvalidRequestException(
@@ -138,7 +197,7 @@ public final class TopicAppend {
                         "topic '" + NameEscaping.unescape(target) + "' in the target has more than " + countMax
                                 + " messages to compare; raise TERN_HEAP, and run the command again");
             }
-            fingerprints.add(fingerprint(message));
+            hashes.add(hash.applyAsLong(MessageContent.of(message)));
         };
         // Timers come first, so that one that fires meanwhile is found in its partition.
         if (to.admin(admin -> admin.timers().counts()).getOrDefault(target, 0L) > 0) {
@@ -151,89 +210,82 @@ public final class TopicAppend {
         for (Partition partition : to.partitions(target, PartitionView::readable)) {
             long unused = to.readFrom(partition, 0, add);
         }
-        present = fingerprints.build().toArray();
-        Arrays.sort(present);
-        matched.clear();
-        count = 0;
-        missingCount = 0;
-    }
-
-    private static long fingerprint(StoredMessage message) {
-        return (long) message.id().hashCode() << Integer.SIZE
-                | Integer.toUnsignedLong(CopiedMessages.checksum(message));
+        return new HashMultiset(hashes.build());
     }
 
     /** Counts a message of the source. Each message of the target stands for at most one. */
-    private boolean isMissing(long fingerprint) {
+    private boolean isMissing(MessageContent content) {
         count++;
-        int at = Arrays.binarySearch(present, fingerprint);
-        while (at > 0 && present[at - 1] == fingerprint) {
-            at--;
-        }
-        at = at < 0 ? present.length : matched.nextClearBit(at);
-        if (at < present.length && present[at] == fingerprint) {
-            matched.set(at);
-            return false;
-        }
-        missingCount++;
-        return true;
+        boolean isMissing = !present.take(content.fingerprint()) && !appended.take(content.checksum());
+        missingCount += isMissing ? 1 : 0;
+        return isMissing;
     }
 
     /** @param layout where to send the missing messages; null to only count them */
     private void compare(List<Source> having, @Nullable PartitionLayout layout) {
-        int firstIndex = 0;
-        for (Source source : having) {
-            compare(source, firstIndex, layout);
-            firstIndex += source.catalog.partitions(topic).size();
-        }
+        present.putAllBack();
+        count = 0;
+        missingCount = 0;
+        cancelledCount = 0;
+        having.forEach(source -> compare(source, layout));
     }
 
-    /** @param firstIndex the number of the topic's partitions in earlier sources */
-    private void compare(Source source, int firstIndex, @Nullable PartitionLayout layout) {
+    private void compare(Source source, @Nullable PartitionLayout layout) {
         Set<Long> delayed = new HashSet<>();
         source.catalog.forEachDelayed(timer -> {
-            StoredMessage stored = timer.message();
+            var content = MessageContent.of(timer.message());
             if (timer.topic().equals(topic)
-                    && delayed.add(fingerprint(stored))
-                    && isMissing(fingerprint(stored))
+                    && delayed.add(content.fingerprint())
+                    && isWanted(timer.message())
+                    && isMissing(content)
                     && layout != null) {
-                Message message = copyOf(stored, CopyMark.DELAYED + topic, timer.dueMs())
-                        .deliverAt(Instant.ofEpochMilli(timer.dueMs()));
-                send(
-                        layout.targetOf(message, stored.id()),
-                        List.of(new OutgoingMessage(stored.id(), message, stored.body(), Map.of())));
-                if (inFlight.size() >= IN_FLIGHT_MAX || stored.body().length > BATCH_BYTES / IN_FLIGHT_MAX) {
-                    flush();
-                }
+                sendDelayed(source, timer, content, layout);
             }
         });
-        List<Partition> partitions = source.catalog.partitions(topic);
-        for (int i = 0; i < partitions.size(); i++) {
-            Partition partition = partitions.get(i);
-            int index = firstIndex + i;
+        for (Partition partition : source.catalog.partitions(topic)) {
+            Partition name = qualified(source, partition);
             var batches = new Batches();
             long unused = source.endpoint.readFrom(partition, 0, stored -> {
-                if (delayed.remove(fingerprint(stored)) || !isMissing(fingerprint(stored)) || layout == null) {
+                var content = MessageContent.of(stored);
+                if (delayed.remove(content.fingerprint())
+                        || !isWanted(stored)
+                        || !isMissing(content)
+                        || layout == null) {
                     return;
                 }
                 if (source.catalog.isPacked(partition, stored)) {
                     throw CopiedMessages.codecMissing(stored.id(), topic);
                 }
-                Message message = copyOf(stored, partition.toString(), stored.offset());
-                boolean followsKey = keepsPartitions ? message.orderingGroup().isPresent() : BY_KEY.isBound(message);
-                boolean isPlaced = followsKey || layout.kind() == PartitionLayout.Kind.PRIORITIES;
                 batches.add(
-                        isPlaced
-                                ? layout.targetOf(message, stored.id())
-                                : layout.targets().get(index % layout.targets().size()),
-                        new OutgoingMessage(stored.id(), message, stored.body(), Map.of()));
+                        layout.place(name, content.routing(target), stored.id()),
+                        content.copy(to, target, null, content.mark(partition.toString(), stored.offset())));
             });
             batches.sendAll();
         }
     }
 
-    private Message copyOf(StoredMessage stored, String source, long position) {
-        return CopiedMessages.marked(CopiedMessages.headers(stored, target), stored, source, position);
+    /** Also applies to the messages of partitions, since a restored source delivers its overdue timers. */
+    private boolean isWanted(StoredMessage message) {
+        String dueMs = ((StoredFields) message.origin()).reserved().get(PropertyNames.TIMER_OUT_MS);
+        boolean isWanted = dueMs == null || !isCancelled.test(message.id(), MessageProperties.number(dueMs, 0));
+        cancelledCount += isWanted ? 0 : 1;
+        return isWanted;
+    }
+
+    private void sendDelayed(Source source, CopySource.Delayed timer, MessageContent content, PartitionLayout layout) {
+        Partition partition = timer.partition();
+        send(
+                layout.place(
+                        partition == null ? null : qualified(source, partition), content.routing(target), content.id()),
+                List.of(content.copy(
+                        to,
+                        target,
+                        Instant.ofEpochMilli(timer.dueMs()),
+                        content.mark(CopyMark.DELAYED + topic, timer.dueMs()))));
+        delayedCount++;
+        if (inFlight.size() >= IN_FLIGHT_MAX || content.body().length > BATCH_BYTES / IN_FLIGHT_MAX) {
+            flush();
+        }
     }
 
     /** Each partition has one atomic batch in flight at a time, which keeps the order. */
@@ -258,12 +310,8 @@ public final class TopicAppend {
     }
 
     private void send(Partition partition, List<OutgoingMessage> batch) {
-        Engine engine = to.engine();
-        var unused = to.await(engine.writable(target)); // loads the route
-        // A single message is sent unbatched: it may be delayed or need compression, which batches do not allow.
-        CompletableFuture<?> sent =
-                batch.size() == 1 ? engine.send(partition, batch.get(0)) : engine.send(partition, batch);
-        inFlight.add(to.sending(sent));
+        var unused = to.await(to.engine().writable(target)); // loads the route
+        inFlight.add(to.send(partition, batch));
     }
 
     private void flush() {

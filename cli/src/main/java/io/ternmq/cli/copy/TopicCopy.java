@@ -4,7 +4,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadResponse;
@@ -12,6 +11,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the messages of one topic. After a failure, any method can be called again. */
@@ -50,11 +51,15 @@ final class TopicCopy {
     private static final class Cursor {
         final Partition partition;
         final long begin;
+        /** The offsets that were counted, in ascending order; only of a compacted topic. */
+        final LongArrayList offsets = new LongArrayList();
+
         long next;
         long end;
         long count;
         long checksums;
         long unreadable;
+        long strayCount;
 
         Cursor(Partition partition, OffsetRange range) {
             this.partition = partition;
@@ -89,7 +94,7 @@ final class TopicCopy {
             cursors.computeIfAbsent(
                     source.toString(), name -> new Cursor(source, sides.from().range(source)));
         }
-        layout = new PartitionLayout(sources, layout.targets(), layout.kind());
+        layout = new PartitionLayout(sources, layout.targets(), layout.kind(), layout.match());
     }
 
     private String name() {
@@ -106,10 +111,11 @@ final class TopicCopy {
     private OptionalLong check(Partition partition, StoredMessage message, @Nullable CopyMark mark) {
         Cursor cursor = mark == null ? null : cursors.get(mark.source());
         if (cursor != null) {
+            layout.match().onCopyFound(cursor.partition, partition);
             return OptionalLong.of(cursor.begin);
         }
         if (mark != null && mark.isWaiting()) {
-            WaitingCopies.Copy copy = sides.waiting().get(mark.source(), mark.position(), message);
+            WaitingCopies.Copy copy = sides.waiting().inTarget(mark, message);
             copy.deliveredInTarget = new WaitingCopies.Place(partition, message.offset());
             delivered.add(copy);
         } else if (!GroupTopics.isRetries(topic)) {
@@ -161,7 +167,8 @@ final class TopicCopy {
         }
         // Count deleted and corrupt source messages too, so that the comparison with the target shows the loss.
         long unreadable = isCompacted ? 0 : next - cursor.next - messages.size();
-        long count = unreadable;
+        var offsets = new LongArrayList();
+        long strayCount = 0;
         long checksums = 0;
         boolean hasNew = false;
         Set<Long> resolved = GroupTopics.isDeadLetters(topic)
@@ -174,15 +181,25 @@ final class TopicCopy {
             }
             hasNew = true;
             if (!isRetry(cursor.partition, message)) {
-                int checksum = CopiedMessages.checksum(message);
-                count++;
-                checksums += checksum;
-                addIfMissing(cursor.partition, message, checksum, batches);
+                var content = MessageContent.of(message);
+                Message routing = content.routing(topic);
+                Partition target = layout.targetOf(cursor.partition, routing);
+                offsets.addLong(message.offset());
+                checksums += content.checksum(message.offset(), target);
+                strayCount += layout.isStray(routing, target) ? 1 : 0;
+                if (isMissing(cursor.partition, message.offset(), content, target)) {
+                    batches.computeIfAbsent(target, partition -> new ArrayList<>())
+                            .add(copyOf(cursor.partition, message, content));
+                }
             }
         }
         batches.forEach(this::store);
         cursor.next = next;
-        cursor.count += count;
+        if (isCompacted) {
+            cursor.offsets.addAll(offsets);
+        }
+        cursor.count += unreadable + offsets.size();
+        cursor.strayCount += strayCount;
         cursor.unreadable += unreadable;
         cursor.checksums += checksums;
         return hasNew;
@@ -202,29 +219,24 @@ final class TopicCopy {
         return retries;
     }
 
-    private void addIfMissing(
-            Partition source, StoredMessage stored, int checksum, Map<Partition, List<OutgoingMessage>> batches) {
-        Message message = CopiedMessages.headers(stored, topic);
-        Partition target = layout.targetOf(source, message);
+    private boolean isMissing(Partition source, long offset, MessageContent content, Partition target) {
         TargetPartition.Part part = target(target).part(source);
-        if (stored.offset() == part.lastOffset && checksum != part.lastChecksum) {
-            throw notOurs("its copy of offset " + stored.offset() + " of " + source + " is another message");
+        if (offset == part.lastOffset && content.fingerprint() != part.lastFingerprint) {
+            throw notOurs("its copy of offset " + offset + " of " + source + " is another message");
         }
-        if (stored.offset() <= part.lastOffset) {
-            return;
-        }
+        return offset > part.lastOffset;
+    }
+
+    private OutgoingMessage copyOf(Partition source, StoredMessage stored, MessageContent content) {
         if (sides.source().isPacked(source, stored)) {
             throw CopiedMessages.codecMissing(stored.id(), topic);
         }
         String origin = stored.partition().topic();
-        batches.computeIfAbsent(target, partition -> new ArrayList<>())
-                .add(new OutgoingMessage(
-                        stored.id(),
-                        CopiedMessages.marked(message, stored, source.toString(), stored.offset()),
-                        stored.body(),
-                        GroupTopics.isDeadLetters(topic) && !origin.equals(topic)
-                                ? Map.of(PropertyNames.RETRY_TOPIC, origin)
-                                : Map.of()));
+        Map<String, String> added = content.mark(source.toString(), stored.offset());
+        if (GroupTopics.isDeadLetters(topic) && !origin.equals(topic)) {
+            added.put(PropertyNames.RETRY_TOPIC, origin);
+        }
+        return content.copy(sides.to(), topic, null, added);
     }
 
     private TargetPartition target(Partition partition) {
@@ -240,7 +252,6 @@ final class TopicCopy {
     /** Sends one atomic batch at a time, so that a failure leaves no gap. */
     private void store(Partition partition, List<OutgoingMessage> messages) {
         isReadBack = false;
-        Engine engine = sides.to().engine();
         for (int from = 0, to = 0; from < messages.size(); from = to) {
             long bytes = bytes(messages.get(to++));
             while (to < messages.size() && (bytes += bytes(messages.get(to))) <= BATCH_BYTES) {
@@ -248,14 +259,7 @@ final class TopicCopy {
             }
             List<OutgoingMessage> batch = messages.subList(from, to);
             prepareSend();
-            // Send a single message unbatched: it may need compression to fit, and batches cannot be compressed.
-            Object unused = sides.to()
-                    .await(sides.to()
-                            .sending(
-                                    batch.size() == 1
-                                            ? engine.send(partition, batch.get(0))
-                                                    .thenApply(List::of)
-                                            : engine.send(partition, batch)));
+            Object unused = sides.to().await(sides.to().send(partition, batch));
         }
         target(partition).readBack(this::check);
         isReadBack = true;
@@ -263,14 +267,7 @@ final class TopicCopy {
 
     /** An upper bound: a character takes up to three bytes. */
     static long bytes(OutgoingMessage outgoing) {
-        Message message = outgoing.message();
-        List<Object> headers = List.of(
-                outgoing.id(),
-                message.keys(),
-                message.tag(),
-                message.orderingGroup(),
-                message.lane(),
-                message.properties());
+        List<Object> headers = List.of(outgoing.id(), outgoing.message().orderingGroup(), outgoing.reserved());
         return MESSAGE_BYTES + outgoing.body().length + 3L * headers.toString().length();
     }
 
@@ -317,6 +314,27 @@ final class TopicCopy {
         return cursors.values().stream().mapToLong(cursor -> cursor.unreadable).sum();
     }
 
+    /** Returns the number of ordered messages whose successors go to another partition. */
+    long strayCount() {
+        return cursors.values().stream().mapToLong(cursor -> cursor.strayCount).sum();
+    }
+
+    /** Compares only the messages that the source's compaction has left. */
+    private boolean hasAllSurvivors() {
+        long inTarget = targets.values().stream()
+                .mapToLong(target -> target.checksums(this::isCounted))
+                .sum();
+        return inTarget
+                == cursors.values().stream()
+                        .mapToLong(cursor -> cursor.checksums)
+                        .sum();
+    }
+
+    private boolean isCounted(CopyMark mark) {
+        Cursor cursor = cursors.get(mark.source());
+        return cursor != null && Collections.binarySearch(cursor.offsets, mark.position()) >= 0;
+    }
+
     CopyCount compare() {
         long inSource = 0;
         long inTarget =
@@ -331,7 +349,8 @@ final class TopicCopy {
             }
         }
         // the target may have more messages if compaction has since removed some from the source
-        boolean isSame = (inSource == inTarget && checksums == 0) || (isCompacted && inTarget > inSource);
+        boolean isSame =
+                (inSource == inTarget && checksums == 0) || (isCompacted && inTarget > inSource && hasAllSurvivors());
         return GroupTopics.isDeadLetters(topic)
                 ? new CopyCount(
                         "dead letters", topic.substring(GroupTopics.DEAD_LETTERS.length()), inSource, inTarget, isSame)

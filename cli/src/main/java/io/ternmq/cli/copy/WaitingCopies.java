@@ -26,11 +26,14 @@ final class WaitingCopies {
     static final class Copy {
         final String source;
         final long position;
-        private final int checksum;
+        private final long fingerprint;
         /** Whether the source listed this message in the current cut-over round. */
         boolean isListed;
 
         boolean isSent;
+
+        private long sourceChecksum;
+        private long targetChecksum;
 
         @Nullable
         Place deliveredInSource;
@@ -41,14 +44,19 @@ final class WaitingCopies {
         @Nullable
         String handle;
 
-        private Copy(String source, long position, int checksum) {
+        private Copy(String source, long position, long fingerprint) {
             this.source = source;
             this.position = position;
-            this.checksum = checksum;
+            this.fingerprint = fingerprint;
         }
 
         boolean isInSource() {
             return isListed || deliveredInSource != null;
+        }
+
+        /** Returns false if the message still waits in the source, and a field of its copy differs. */
+        boolean isIntact() {
+            return !isListed || sourceChecksum == targetChecksum;
         }
 
         boolean isInTarget() {
@@ -56,16 +64,32 @@ final class WaitingCopies {
         }
     }
 
-    /** Returns the entry for a message. {@code source} and {@code position} are defined by {@link CopyMark}. */
-    Copy get(String source, long position, StoredMessage message) {
-        int checksum = CopiedMessages.checksum(message);
+    /** Registers a waiting message of the source. {@link CopyMark} defines {@code source} and {@code position}. */
+    Copy inSource(String source, long position, StoredMessage message) {
+        Copy copy = get(source, position, message);
+        if (!copy.isListed || !copy.isIntact()) { // of repeated sends, only one is copied
+            copy.sourceChecksum = MessageContent.of(message).checksum();
+        }
+        copy.isListed = true;
+        return copy;
+    }
+
+    /** Registers a copy that the target has. */
+    Copy inTarget(CopyMark mark, StoredMessage message) {
+        Copy copy = get(mark.source(), mark.position(), message);
+        copy.targetChecksum = MessageContent.of(message).checksum();
+        return copy;
+    }
+
+    private Copy get(String source, long position, StoredMessage message) {
+        long fingerprint = MessageContent.of(message).fingerprint();
         List<Copy> copies = byId.computeIfAbsent(message.id(), id -> new ArrayList<>(1));
         for (Copy copy : copies) {
-            if (copy.position == position && copy.checksum == checksum && copy.source.equals(source)) {
+            if (copy.position == position && copy.fingerprint == fingerprint && copy.source.equals(source)) {
                 return copy;
             }
         }
-        Copy added = new Copy(source.intern(), position, checksum);
+        Copy added = new Copy(source.intern(), position, fingerprint);
         copies.add(added);
         return added;
     }
@@ -81,7 +105,7 @@ final class WaitingCopies {
                     && (copy.isSent || copy.isInTarget())
                     && (copy.deliveredInSource == null || copy.deliveredInSource.equals(place))
                     && message.storedAt().toEpochMilli() >= copy.position - EARLY_MS_MAX
-                    && copy.checksum == CopiedMessages.checksum(message)) {
+                    && copy.fingerprint == MessageContent.of(message).fingerprint()) {
                 copy.deliveredInSource = place;
                 return true;
             }

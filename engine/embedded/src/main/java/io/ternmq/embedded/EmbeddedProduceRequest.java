@@ -93,7 +93,8 @@ final class EmbeddedProduceRequest implements ProduceRequest {
         added.forEach(properties::put);
         putDelay(message.message(), properties);
         body.wrap(message.body());
-        fields.bornTimestamp(nowMs)
+        fields.bornTimestamp(message.sentMs(nowMs))
+                .flag(message.flag())
                 .body(body, 0, body.capacity())
                 .properties(properties.buffer(), 0, properties.length());
     }

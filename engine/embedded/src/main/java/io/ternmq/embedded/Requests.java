@@ -4,6 +4,7 @@ import io.ternmq.RequestFailedException;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.PendingRequests;
 import io.ternmq.engine.RequestState;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
@@ -36,7 +37,7 @@ final class Requests implements AutoCloseable {
     }
 
     private static String correlation(StoredMessage request) {
-        return (String) request.origin();
+        return ((StoredFields) request.origin()).reserved().getOrDefault(PropertyNames.CORRELATION_ID, "");
     }
 
     void fail(StoredMessage request, String reason) {
@@ -70,7 +71,7 @@ final class Requests implements AutoCloseable {
                 1,
                 now,
                 now,
-                ""));
+                new StoredFields.Plain(Map.of(), 0)));
     }
 
     @Override

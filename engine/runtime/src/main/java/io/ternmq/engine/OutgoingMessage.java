@@ -4,6 +4,7 @@ import io.ternmq.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message to send, with its serialised body.
@@ -13,9 +14,27 @@ import java.util.Map;
  * @param reserved system properties, which applications cannot set; used by tools that copy messages
  * @param routeSize the number of partitions among which the routing key has chosen the message's; 0 if it has not.
  *     A send fails with a {@link StaleRouteException} if the topic has another number.
+ * @param original null unless the message is a copy of a stored one
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-public record OutgoingMessage(String id, Message message, byte[] body, Map<String, String> reserved, int routeSize) {
+public record OutgoingMessage(
+        String id,
+        Message message,
+        byte[] body,
+        Map<String, String> reserved,
+        int routeSize,
+        @Nullable Original original) {
+    /**
+     * The fields of a stored message that its copy keeps, besides id, body and properties.
+     *
+     * @param sentMs the producer's timestamp, in epoch milliseconds
+     * @param flag RocketMQ's application-defined flag, which a database does not store
+     */
+    public record Original(long sentMs, int flag) {}
+
+    public OutgoingMessage(String id, Message message, byte[] body, Map<String, String> reserved, int routeSize) {
+        this(id, message, body, reserved, routeSize, null);
+    }
 
     public OutgoingMessage(String id, Message message, byte[] body, Map<String, String> reserved) {
         this(id, message, body, reserved, 0);
@@ -23,6 +42,15 @@ public record OutgoingMessage(String id, Message message, byte[] body, Map<Strin
 
     public OutgoingMessage(String id, Message message, byte[] body) {
         this(id, message, body, Map.of());
+    }
+
+    /** Returns the timestamp to store: the original's, or else the given time. */
+    public long sentMs(long nowMs) {
+        return original == null ? nowMs : original.sentMs();
+    }
+
+    public int flag() {
+        return original == null ? 0 : original.flag();
     }
 
     /** Returns what the default selector hashes: the ordering group, or else the first key. Empty if there is neither. */
@@ -51,6 +79,6 @@ public record OutgoingMessage(String id, Message message, byte[] body, Map<Strin
     }
 
     private OutgoingMessage withRouteSize(int partitions) {
-        return new OutgoingMessage(id, message, body, reserved, partitions);
+        return new OutgoingMessage(id, message, body, reserved, partitions, original);
     }
 }

@@ -166,6 +166,16 @@ public final class Topics implements TopicAdmin {
     }
 
     @Override
+    public TopicView createWithMap(String name, int partitions, String map) {
+        return create(name, Change.NONE, (config, outcome) -> ExactPartitions.create(config, partitions, map, outcome));
+    }
+
+    @Override
+    public String partitionMap(String name) {
+        return shard.broker().partitionMap(shard.topic(name).name()).toString();
+    }
+
+    @Override
     public TopicView growToTotal(String name, int partitions) {
         return view(
                 shard.<Topic>changeTopic(name, outcome -> ExactPartitions.grow(name, partitions, outcome)),

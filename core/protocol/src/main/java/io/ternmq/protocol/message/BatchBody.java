@@ -18,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Reusable; not thread-safe.
  */
 public final class BatchBody {
+    private static final int BORN_TIMESTAMP = 4;
     private static final int FLAG = 12;
     private static final int BODY_LENGTH = 16;
     private static final int BODY = 20;
@@ -69,6 +70,11 @@ public final class BatchBody {
         }
         next = current + totalSize;
         return true;
+    }
+
+    /** Returns the timestamp that replaces the magic number and the CRC, if the request announces that. */
+    public long bornTimestamp() {
+        return buffer.getLong(current + BORN_TIMESTAMP, BIG_ENDIAN);
     }
 
     public int flag() {

@@ -9,9 +9,24 @@ public final class ReservedProperties {
 
     private static final String TRANSIENT_PREFIX = "__RMQ.TRANSIENT.";
 
-    private static final Set<String> ALL = Set.of(
+    /** What the sender has said about the message. Every copy of the message keeps these. */
+    private static final Set<String> CONTENT = Set.of(
             KEYS,
             TAGS,
+            SHARDING_KEY,
+            LANE,
+            PRIORITY,
+            PropertyNames.BINARY_KEY,
+            PropertyNames.BINARY_HEADERS,
+            PropertyNames.NULL_BODY,
+            PropertyNames.EMPTY_BODY,
+            TRACE_CONTEXT,
+            BORN_HOST,
+            "BUYER_ID",
+            "EXTEND_UNIQ_INFO");
+
+    /** The id, and the state of one send or delivery. */
+    private static final Set<String> DELIVERY = Set.of(
             UNIQUE_KEY,
             WAIT_STORED,
             DELAY_LEVEL,
@@ -28,23 +43,17 @@ public final class ReservedProperties {
             "ORIGIN_GROUP",
             PropertyNames.RETRY_GROUP,
             PropertyNames.DEAD_LETTER_RETRIES,
-            PropertyNames.BINARY_KEY,
-            PropertyNames.BINARY_HEADERS,
-            PropertyNames.NULL_BODY,
-            PropertyNames.EMPTY_BODY,
             DEAD_LETTER_ORIGIN_TOPIC,
             DEAD_LETTER_ORIGIN_MESSAGE_ID,
             RECONSUME_TIME,
             MAX_RECONSUME_TIMES,
             MSG_REGION,
             TRACE_ON,
-            TRACE_CONTEXT,
             CLUSTER,
             INNER_NUM,
             "INNER_BASE",
             "INNER_MULTI_DISPATCH",
             "INNER_MULTI_QUEUE_OFFSET",
-            SHARDING_KEY,
             TIMER_DELIVER_MS,
             TIMER_DELAY_SECONDS,
             TIMER_DELAY_MS,
@@ -62,18 +71,14 @@ public final class ReservedProperties {
             POP_CHECK,
             "POP_CK_OFFSET",
             PREPARED_BY,
-            LANE,
-            PRIORITY,
             CORRELATION_ID,
             TTL,
             REPLY_ARRIVED,
             "MIN_OFFSET",
             "MAX_OFFSET",
-            "BUYER_ID",
             "TRANSFER_FLAG",
             "CORRECTION_FLAG",
             "MQ2_FLAG",
-            "EXTEND_UNIQ_INFO",
             "CONSUME_START_TIME",
             "DUP_INFO",
             "INSTANCE_ID",
@@ -81,13 +86,17 @@ public final class ReservedProperties {
             "REDIRECT",
             "E_T",
             LITE_TOPIC,
-            BORN_HOST,
             "BORN_TIMESTAMP",
             "__CRC32#");
 
     private ReservedProperties() {}
 
     public static boolean contains(String name) {
-        return ALL.contains(name) || name.startsWith(TRANSIENT_PREFIX);
+        return DELIVERY.contains(name) || CONTENT.contains(name) || name.startsWith(TRANSIENT_PREFIX);
+    }
+
+    /** Returns whether this is a reserved property that belongs to the message, rather than to one send or delivery. */
+    public static boolean isContent(String name) {
+        return CONTENT.contains(name);
     }
 }

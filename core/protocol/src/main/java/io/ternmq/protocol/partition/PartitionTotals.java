@@ -21,6 +21,28 @@ public final class PartitionTotals {
     }
 
     /**
+     * Parses the map of a new topic.
+     *
+     * @throws IllegalArgumentException if it is malformed, or does not {@linkplain #fits fit}
+     */
+    public static PartitionMap parse(String text, int total, int shardsMax) {
+        requireInRange(total);
+        PartitionMap map = PartitionMap.parse(text);
+        if (!fits(map, total, shardsMax)) {
+            throw new IllegalArgumentException("partition map: " + text + " (expected: one for " + total
+                    + " partitions in at most " + shardsMax + " shards)");
+        }
+        return map;
+    }
+
+    /** Returns whether a new topic can have this map and total. */
+    public static boolean fits(PartitionMap map, int total, int shardsMax) {
+        return map.shardCount() <= shardsMax
+                && total % map.shardCount() == 0
+                && map.earlier().stream().allMatch(extent -> extent.queues() <= total / map.shardCount());
+    }
+
+    /**
      * Returns the map of a topic that grows to the total. It can gain shards and queues, but lose neither.
      *
      * @param queues the queues that the topic has in each of its shards

@@ -18,6 +18,9 @@ public final class SendRequest {
     /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.send.ProduceRequest#routeSize}. */
     public static final String ROUTE_SIZE = "routeSize";
 
+    /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.message.BatchBody#bornTimestamp}. */
+    public static final String BORN_TIMES = "bornTimes";
+
     private static final byte[] NO_BYTES = {};
     /** The long names, in the order of their one-letter names: index 0 is 'a'. */
     private static final String[] LONG_NAMES = {

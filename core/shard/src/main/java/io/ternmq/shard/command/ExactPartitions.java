@@ -12,6 +12,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -28,13 +29,24 @@ public final class ExactPartitions {
      * @param config its queue counts are ignored
      */
     public static Command create(TopicConfig config, int total, Outcome<Optional<Topic>> outcome) {
+        return create(config, total, shardsMax -> PartitionTotals.create(total, shardsMax), outcome);
+    }
+
+    /** Like {@link #create(TopicConfig, int, Outcome)}, with a map in its stored form. */
+    public static Command create(TopicConfig config, int total, String map, Outcome<Optional<Topic>> outcome) {
+        return create(config, total, shardsMax -> PartitionTotals.parse(map, total, shardsMax), outcome);
+    }
+
+    private static Command create(
+            TopicConfig config, int total, IntFunction<PartitionMap> mapForShards, Outcome<Optional<Topic>> outcome) {
         return StateCommand.write(outcome, decision -> {
             if (decision.state().topics().get(config.name()) != null) {
                 return Optional.empty();
             }
             requireSharded(config.name());
-            PartitionMap map = checked(() -> PartitionTotals.create(total, shardsMax(decision)));
-            if (map.shardCount() != shardCounts(decision).latest()) {
+            PartitionMap map = checked(() -> mapForShards.apply(shardsMax(decision)));
+            if (map.shardCount() != shardCounts(decision).latest()
+                    || !map.earlier().isEmpty()) {
                 SettingKey key = PartitionMaps.key(decision.state().topics().createdQueueCount());
                 StateCommands.putSetting(decision, key, map.toString());
             }

@@ -26,7 +26,8 @@ record EncodedDetails(
         long position,
         byte[] properties,
         boolean isPacked,
-        HostAddress storeHost)
+        HostAddress storeHost,
+        int flag)
         implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
 
     @Override
@@ -56,6 +57,6 @@ record EncodedDetails(
                         () -> new OffsetMessageId(storeHost, position).encode()),
                 StoredMessage.SenderHeaders.of(reserved),
                 ofUser,
-                new Origin(broker, topic, queueId, storeHost, position, reserved, isPacked));
+                new Origin(broker, topic, queueId, storeHost, position, reserved, isPacked, flag));
     }
 }

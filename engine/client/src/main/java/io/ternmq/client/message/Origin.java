@@ -1,5 +1,6 @@
 package io.ternmq.client.message;
 
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.OffsetMessageId;
@@ -25,7 +26,9 @@ public record Origin(
         @Nullable HostAddress storeHost,
         long position,
         Map<String, String> reserved,
-        boolean isPacked) {
+        boolean isPacked,
+        int flag)
+        implements StoredFields {
 
     /** Returns the id that encodes the log position; empty for a reply. */
     public String offsetId() {

@@ -70,7 +70,14 @@ final class RecordBatchReader {
             System.arraycopy(end, end.length - ownBytes, properties, prefixBytes, ownBytes);
             System.arraycopy(shared, shared.length - suffixBytes, properties, prefixBytes + ownBytes, suffixBytes);
             return new EncodedDetails(
-                    base.broker(), base.topic(), base.queueId(), position, properties, false, base.storeHost());
+                    base.broker(),
+                    base.topic(),
+                    base.queueId(),
+                    position,
+                    properties,
+                    false,
+                    base.storeHost(),
+                    base.flag());
         }
     }
 

@@ -128,7 +128,8 @@ public final class RecordReader {
                 record.position(),
                 properties,
                 isCompressed && body == stored,
-                record.storeHost());
+                record.storeHost(),
+                record.flag());
         readTimes(record);
         return new StoredMessage(
                 partition(originalTopic(record), queueId),

@@ -226,7 +226,7 @@ public final class Replies {
                 1,
                 Instant.ofEpochMilli(reply.getLong("bornTimestamp", 0)),
                 Instant.ofEpochMilli(reply.getLong("storeTimestamp", 0)),
-                new Origin("", topic, queueId, null, 0, reserved, false));
+                new Origin("", topic, queueId, null, 0, reserved, false, 0));
     }
 
     private static byte[] utf8(@Nullable String text) {

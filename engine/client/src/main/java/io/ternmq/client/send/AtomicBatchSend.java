@@ -9,6 +9,7 @@ import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,12 @@ final class AtomicBatchSend extends Request {
     private final List<WireMessage> messages;
     private final WireMessage first;
     private final int bytes;
+    private final boolean hasBornTimes;
     private final CompletableFuture<List<SendReceipt>> result = new CompletableFuture<>();
 
-    AtomicBatchSend(SendContext context, List<WireMessage> messages) {
+    /** @param hasBornTimes whether each message keeps its own timestamp, rather than get that of the first */
+    AtomicBatchSend(SendContext context, List<WireMessage> messages, boolean hasBornTimes) {
+        this.hasBornTimes = hasBornTimes;
         this.context = context;
         this.messages = messages;
         this.first = messages.get(0);
@@ -67,8 +71,9 @@ final class AtomicBatchSend extends Request {
 
     @Override
     protected void write(RequestWriter out) {
-        SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first)
-                .end(new BatchBodyWriter(messages));
+        RequestWriter request = SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first);
+        (hasBornTimes ? request.field(SendRequest.BORN_TIMES, "true") : request)
+                .end(new BatchBodyWriter(messages, hasBornTimes));
     }
 
     @Override

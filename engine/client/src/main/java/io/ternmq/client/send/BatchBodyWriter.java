@@ -29,10 +29,17 @@ final class BatchBodyWriter implements RequestWriter.Body {
      */
     private final List<Object> parts = new ArrayList<>();
 
+    private final boolean hasBornTimes;
     private @Nullable Chunk chunk;
     private int length;
 
     BatchBodyWriter(List<WireMessage> messages) {
+        this(messages, false);
+    }
+
+    /** @param hasBornTimes whether to write each message's timestamp; no message may then be added */
+    BatchBodyWriter(List<WireMessage> messages, boolean hasBornTimes) {
+        this.hasBornTimes = hasBornTimes;
         for (WireMessage message : messages) {
             parts.add(message);
             length += message.batchedBytes();
@@ -69,10 +76,11 @@ final class BatchBodyWriter implements RequestWriter.Body {
         out.writerIndex(out.writerIndex() + length);
     }
 
-    private static void write(WireMessage message, ByteBuffer out) {
+    private void write(WireMessage message, ByteBuffer out) {
         out.putInt(message.batchedBytes())
-                .putLong(0) // the magic number and the checksum are 0; the broker computes the checksum
-                .putLong(message.body().length) // two ints: the flag (0) and the body length
+                .putLong(hasBornTimes ? message.bornMs() : 0) // brokers ignore the magic number and the checksum
+                .putInt(message.flag())
+                .putInt(message.body().length)
                 .put(message.body())
                 .putShort((short) message.properties().length)
                 .put(message.properties());

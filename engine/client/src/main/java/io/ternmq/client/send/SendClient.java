@@ -72,7 +72,7 @@ public final class SendClient {
     }
 
     private static boolean mayShareRequest(OutgoingMessage message) {
-        return !message.message().isDelayed() && message.message().priority() == 0;
+        return !message.message().isDelayed() && message.message().priority() == 0 && message.original() == null;
     }
 
     /** Sends a message with additional system properties. */
@@ -125,7 +125,8 @@ public final class SendClient {
                 rejectDelayed(message, "a batch");
                 drafts.add(encodeUncompressed(partition, message));
             }
-            AtomicBatchSend batch = new AtomicBatchSend(context, drafts);
+            AtomicBatchSend batch =
+                    new AtomicBatchSend(context, drafts, messages.get(0).original() != null);
             if (batch.bytes() > MessageRecordLayout.BODY_BYTES_MAX) {
                 throw new InvalidRequestException("batch: " + batch.bytes() + " bytes (expected: at most "
                         + MessageRecordLayout.BODY_BYTES_MAX + ")");
@@ -185,7 +186,14 @@ public final class SendClient {
     private WireMessage encode(Partition partition, OutgoingMessage message, byte[] properties, long bornMs) {
         Bodies.Encoded body = bodies.encode(message.body());
         return new WireMessage(
-                partition, message.id(), properties, body.bytes(), 0, body.sysFlag(), bornMs, message.routeSize());
+                partition,
+                message.id(),
+                properties,
+                body.bytes(),
+                message.flag(),
+                body.sysFlag(),
+                message.sentMs(bornMs),
+                message.routeSize());
     }
 
     /**
@@ -195,7 +203,14 @@ public final class SendClient {
     private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
         byte[] properties = PropertiesText.encode(message);
         return new WireMessage(
-                partition, message.id(), properties, message.body(), 0, 0, clock.time(), message.routeSize());
+                partition,
+                message.id(),
+                properties,
+                message.body(),
+                message.flag(),
+                0,
+                message.sentMs(clock.time()),
+                message.routeSize());
     }
 
     private static void rejectDelayed(OutgoingMessage message, String where) {

@@ -1,6 +1,7 @@
 package io.ternmq.embedded.message;
 
 import io.ternmq.Partition;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
@@ -43,6 +44,6 @@ public final class EmbeddedMessageDecoder {
                 attempt,
                 Instant.ofEpochMilli(record.bornTimestamp()),
                 Instant.ofEpochMilli(record.storeTimestamp()),
-                all.getOrDefault(PropertyNames.CORRELATION_ID, ""));
+                new StoredFields.Plain(all, record.flag()));
     }
 }

@@ -51,7 +51,7 @@ public final class MessageRows {
         });
         properties.putAll(outgoing.reserved());
         properties.putAll(systemProperties);
-        return create(outgoing.id(), nowMs, properties, outgoing.body());
+        return create(outgoing.id(), outgoing.sentMs(nowMs), properties, outgoing.body());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.message;
 
+import io.ternmq.engine.StoredFields;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 
@@ -9,7 +10,16 @@ import java.util.Map;
  * @param group the id of the receiving group; 0 for a read without a group
  * @param all its user and system properties
  */
-public record RowOrigin(int group, int part, long pos, Map<String, String> all) {
+public record RowOrigin(int group, int part, long pos, Map<String, String> all) implements StoredFields {
+    @Override
+    public Map<String, String> reserved() {
+        return all;
+    }
+
+    @Override
+    public int flag() {
+        return 0;
+    }
 
     /**
      * Returns {@code part:pos} of the original message. For a copy in the retry topic, this is not the copy's own

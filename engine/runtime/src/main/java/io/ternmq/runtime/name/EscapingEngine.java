@@ -105,7 +105,12 @@ public final class EscapingEngine implements Engine {
         return out.message().topic().equals(stored.topic())
                 ? out
                 : new OutgoingMessage(
-                        out.id(), out.message().toTopic(stored.topic()), out.body(), out.reserved(), out.routeSize());
+                        out.id(),
+                        out.message().toTopic(stored.topic()),
+                        out.body(),
+                        out.reserved(),
+                        out.routeSize(),
+                        out.original());
     }
 
     @Override

@@ -28,6 +28,7 @@ final class RemotingProduceRequest implements ProduceRequest {
     private final BatchBody batch = new BatchBody();
     private @Nullable RemotingFrame frame;
     private int count;
+    private boolean hasBornTimes;
 
     RemotingProduceRequest(NameCache names) {
         this.names = names;
@@ -40,6 +41,7 @@ final class RemotingProduceRequest implements ProduceRequest {
         send.read(request);
         FrameBody.wrap(body, request.body());
         count = send.isBatch() ? UNCOUNTED : 1;
+        hasBornTimes = send.isBatch() && request.get(SendRequest.BORN_TIMES) != null;
         return this;
     }
 
@@ -94,6 +96,9 @@ final class RemotingProduceRequest implements ProduceRequest {
                 .reconsumeTimes(send.reconsumeTimes());
         if (send.isBatch()) {
             boolean unused = batch.next();
+            if (hasBornTimes) {
+                message.bornTimestamp(batch.bornTimestamp());
+            }
             message.flag(batch.flag())
                     .body(body, batch.bodyIndex(), batch.bodyLength())
                     .properties(body, batch.propertiesIndex(), batch.propertiesLength());

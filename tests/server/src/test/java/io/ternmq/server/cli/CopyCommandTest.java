@@ -351,6 +351,9 @@ class CopyCommandTest {
     void offsetsStayExactWhenLongPartitionsAreSplit() {
         String from = create(Kind.FILE);
         String to = create(Kind.SHARDS);
+        try (TernMQ mq = TernMQ.open(to)) {
+            mq.admin().putTopic("long", 1);
+        }
         var random = new Random(33);
         Map<String, List<String>> unread = new TreeMap<>();
         try (TernMQ mq = TernMQ.open(from)) {

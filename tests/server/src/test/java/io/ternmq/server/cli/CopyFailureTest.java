@@ -7,6 +7,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.runtime.EngineMQ;
@@ -107,7 +108,15 @@ class CopyFailureTest {
         copy(ExitStatus.OK, file("from"), to);
         try (TernMQ mq = TernMQ.open(to)) {
             var timer = admin(mq).timers().next("", "", 10).messages().get(0);
-            mq.send(later.property("COPIED_FROM", timer.message().properties().get("COPIED_FROM")));
+            var engine = EngineMQ.engineOf(mq);
+            var repeated = new OutgoingMessage(
+                    "later",
+                    later,
+                    timer.message().body(),
+                    Map.of("COPIED_FROM", timer.message().properties().get("COPIED_FROM")),
+                    0,
+                    new OutgoingMessage.Original(timer.message().sent().toEpochMilli(), 0));
+            engine.send(engine.writable("a").join().get(0), repeated).join();
             assertThat(mq.admin().topic("a").orElseThrow().waiting()).isEqualTo(2);
         }
 
@@ -116,6 +125,39 @@ class CopyFailureTest {
         try (TernMQ mq = TernMQ.open(to)) {
             assertThat(mq.admin().topic("a").orElseThrow().waiting()).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sent_at = 1",
+                "props = replace(props, 'bAA', 'bAQ')",
+                "props = replace(props, '\"77\"', '\"78\"')"
+            })
+    void aChangeOfAHiddenFieldFailsTheComparison(String change) throws Exception {
+        String to = postgres("hidden" + Integer.toHexString(change.hashCode()));
+        try (TernMQ mq = TernMQ.open(file("from"))) {
+            mq.admin().putTopic("a", 1);
+            var engine = EngineMQ.engineOf(mq);
+            var message = new OutgoingMessage(
+                    "first",
+                    Message.to("a"),
+                    new byte[1],
+                    Map.of("__TERN_KEY", "bAA"),
+                    0,
+                    new OutgoingMessage.Original(5, 77));
+            engine.send(engine.writable("a").get().get(0), message).get();
+            mq.send(Message.to("a").body("last"));
+        }
+        copy(ExitStatus.OK, file("from"), to);
+        try (Connection connection = DriverManager.getConnection(to);
+                Statement statement = connection.createStatement()) {
+            for (int table = 0; table < 8; table++) {
+                statement.execute("UPDATE tern_log_" + table + " SET " + change + " WHERE id = 'first'");
+            }
+        }
+        copy(ExitStatus.FAILED, file("from"), to);
+        assertThat(tern.out()).contains("DIFFERENT");
     }
 
     @Test

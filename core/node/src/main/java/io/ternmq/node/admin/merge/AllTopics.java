@@ -91,6 +91,16 @@ final class AllTopics implements TopicAdmin {
     }
 
     @Override
+    public TopicView createWithMap(String name, int partitions, String map) {
+        return changed(topics.put(admin -> admin.topics().createWithMap(name, partitions, map)));
+    }
+
+    @Override
+    public String partitionMap(String name) {
+        return calls.metadata().topics().partitionMap(name);
+    }
+
+    @Override
     public TopicView growToTotal(String name, int partitions) {
         return changed(calls.metadata().topics().growToTotal(name, partitions));
     }

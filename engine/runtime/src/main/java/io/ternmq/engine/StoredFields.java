@@ -1,0 +1,15 @@
+package io.ternmq.engine;
+
+import java.util.Map;
+
+/** The fields of a stored message that the Java API hides. Each engine's {@link StoredMessage#origin} has them. */
+public interface StoredFields {
+    /** Returns the system properties. The map may also hold the user properties. */
+    Map<String, String> reserved();
+
+    /** Returns RocketMQ's application-defined flag. */
+    int flag();
+
+    /** The fields of a message whose origin needs nothing else. */
+    record Plain(Map<String, String> reserved, int flag) implements StoredFields {}
+}
