@@ -20,6 +20,7 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.runtime.EngineMQ;
@@ -344,6 +345,33 @@ class CopyCommandTest {
                     .extracting(lease -> lease.message().text())
                     .containsExactlyInAnyOrderElementsOf(failed);
             assertThat(mailer.receive(1, LEASE, Duration.ZERO)).isEmpty();
+        }
+    }
+
+    @Test
+    void theFlagOfRocketMqSurvivesEveryEngine() {
+        List<String> chain = Stream.of(Kind.FILE, Kind.SERVER, Kind.POSTGRESQL, Kind.FILE)
+                .map(this::create)
+                .toList();
+        try (TernMQ mq = TernMQ.open(chain.get(0))) {
+            mq.admin().putTopic("flags", 1);
+            var engine = EngineMQ.engineOf(mq);
+            for (int flag = 1; flag <= 3; flag++) {
+                Message message =
+                        flag < 3 ? Message.to("flags") : Message.to("flags").delay(Duration.ofHours(1));
+                var outgoing = new OutgoingMessage(
+                        "m" + flag, message, new byte[1], Map.of(), 0, new OutgoingMessage.Original(1, flag));
+                engine.send(engine.writable("flags").join().get(0), outgoing).join();
+            }
+        }
+        IntStream.range(1, chain.size()).forEach(i -> copy(ExitStatus.OK, chain.get(i - 1), chain.get(i)));
+
+        try (TernMQ mq = TernMQ.open(chain.get(2))) {
+            assertThat(Stream.concat(
+                            all(mq, "flags").stream(),
+                            Stream.of(mq.admin().delayed("flags").next(1).get(0).message())))
+                    .map(message -> message.properties().get("COPIED_FLAG"))
+                    .containsExactly("1", "2", "3");
         }
     }
 
