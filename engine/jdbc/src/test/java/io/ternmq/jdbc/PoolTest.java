@@ -20,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +229,30 @@ class PoolTest {
             delivered.awaitAll("plain", "delayed");
             assertThat(mq.admin().health().toString()).contains("background task failed", "driver bug");
         }
+    }
+
+    @Test
+    void startingAConsumerCostsTheSameHoweverManyAreRunning() {
+        var statements = new AtomicInteger();
+        List<Integer> costs = new ArrayList<>();
+        try (HikariDataSource pool =
+                        pool(DatabaseServer.shared(DatabaseKind.POSTGRESQL).url(), 4);
+                TernMQ mq = TernMQ.at("jdbc:")
+                        .using(intercept(
+                                pool, method -> statements.addAndGet(method.equals("prepareStatement") ? 1 : 0)))
+                        .set("prefix", "starts_")
+                        .open()) {
+            for (int i = 0; i < 40; i++) {
+                mq.admin().putTopic("topic" + i, 1);
+                statements.set(0);
+                mq.consumer("group" + i).on("topic" + i, message -> {}).start();
+                costs.add(statements.get());
+            }
+        }
+        // The minimum leaves out the periodic work.
+        assertThat(Collections.min(costs.subList(30, 40)))
+                .as("%s", costs)
+                .isLessThan(2 * Collections.min(costs.subList(0, 10)));
     }
 
     /** As a proxy does that closes the connection for a statement that it does not accept. */

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,9 @@ final class PartitionAssignor {
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Long> revokedAtMs = new HashMap<>();
     private final Map<StrayClaim, Long> straySinceMs = new HashMap<>();
+    /** The groups that wait for {@link #REBALANCE_RETRY}. */
+    private final Set<String> belowShare = ConcurrentHashMap.newKeySet();
+
     private final CheckpointPace pace = new CheckpointPace();
     private final AtomicBoolean isCheckpointPending = new AtomicBoolean();
     private volatile boolean closed;
@@ -126,6 +130,9 @@ final class PartitionAssignor {
                     if (!member.lane().isEmpty()) {
                         ProcessIds.requireAllOnVersion3(connection, dialect, "lane '" + member.lane() + "'");
                     }
+                    if (!context.time().holdsLease()) {
+                        heartbeat(connection); // a refresh alone would resume groups that may have lost partitions
+                    }
                     processes.refresh(connection);
                     processes.requireSameFilters(member);
                     return true;
@@ -150,22 +157,24 @@ final class PartitionAssignor {
                 each.joined();
             });
         }
-        return heartbeat().thenApply(ignored -> {
-            try {
-                // two members with different filters that join concurrently see each other here, and both are rejected
-                processes.requireSameFilters(member);
-            } catch (InvalidRequestException rejected) {
-                leave(member.name(), groupTopic);
-                throw rejected;
-            }
-            notifyOthers(member.name());
-            return groupTopic;
-        });
+        return session.submit("joining a group", connection -> rebalance(connection, Set.of(group.name())))
+                .thenApply(ignored -> {
+                    try {
+                        // two members with different filters that join concurrently see each other here, and both are
+                        // rejected
+                        processes.requireSameFilters(member);
+                    } catch (InvalidRequestException rejected) {
+                        leave(member.name(), groupTopic);
+                        throw rejected;
+                    }
+                    notifyOthers(member);
+                    return groupTopic;
+                });
     }
 
     /** Removes a member. The member's in-flight messages stay invisible until their leases expire. */
     void leave(String name, Map<String, GroupTopic> of) {
-        members.remove(name);
+        Member left = members.remove(name);
         List<GroupTopic> abandoned = new ArrayList<>();
         synchronized (consumed) {
             for (GroupTopic each : of.values()) {
@@ -188,7 +197,9 @@ final class PartitionAssignor {
                             failure);
                     return false;
                 });
-        notifyOthers(name);
+        if (left != null) {
+            notifyOthers(left.joined());
+        }
     }
 
     private void releaseAll(Connection connection, GroupTopic abandoned) throws SQLException {
@@ -215,9 +226,9 @@ final class PartitionAssignor {
         return List.copyOf(names);
     }
 
-    private void notifyOthers(String name) {
+    private void notifyOthers(Processes.Registration changed) {
         members.forEach((other, member) -> {
-            if (!other.equals(name)) {
+            if (!other.equals(changed.name()) && member.joined().group().equals(changed.group())) {
                 member.events().run();
             }
         });
@@ -234,25 +245,60 @@ final class PartitionAssignor {
     }
 
     private boolean heartbeat(Connection connection) throws SQLException {
+        return heartbeat(connection, group -> true, open -> {
+            topics.refresh(open);
+            return true;
+        });
+    }
+
+    /** A heartbeat for only some groups, whose cost does not depend on how many others this process consumes in. */
+    private boolean rebalance(Connection connection, Set<String> groups) throws SQLException {
+        if (!context.time().holdsLease()) {
+            return heartbeat(connection); // any group may have lost partitions
+        }
+        List<String> subscribed = joined().stream()
+                .filter(each -> groups.contains(each.group()))
+                .flatMap(each -> each.topics().keySet().stream())
+                .distinct()
+                .toList();
+        return heartbeat(connection, groups::contains, open -> {
+            for (String topic : subscribed) {
+                topics.refresh(open, topic);
+            }
+            return true;
+        });
+    }
+
+    private void retryBelowShare() {
+        Set<String> groups = Set.copyOf(belowShare);
+        belowShare.removeAll(groups);
+        if (!groups.isEmpty()) {
+            CompletableFuture<Boolean> unused =
+                    session.submit("claiming partitions", connection -> rebalance(connection, groups));
+        }
+    }
+
+    private boolean heartbeat(
+            Connection connection, Predicate<String> isWantedGroup, Session.Work<Boolean> refreshTopics)
+            throws SQLException {
         Map<String, Set<String>> before = others();
         processes.heartbeat(connection, joined());
-        topics.refresh(connection);
+        boolean unused = refreshTopics.run(connection);
         for (Processes.Registration each : joined()) {
-            if (each.mode() != MemberOptions.Mode.LEASED) {
+            if (each.mode() != MemberOptions.Mode.LEASED && isWantedGroup.test(each.group())) {
                 topics.refreshGroup(connection, each.group());
             }
         }
-        boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
-            followCatalog(connection, each);
-            isBelowShare |= balance(connection, each);
-            each.lanes().onHeartbeat(processes.hasOpenLanes(each.group().name(), each.topic()));
-            each.serve(); // resume delivery, which is paused while heartbeats fail
-        }
-        if (isBelowShare && !closed) {
-            context.time().later(REBALANCE_RETRY, () -> {
-                CompletableFuture<Boolean> unused = heartbeat();
-            });
+            String group = each.group().name();
+            if (isWantedGroup.test(group)) {
+                followCatalog(connection, each);
+                if (balance(connection, each) && !closed && belowShare.add(group)) {
+                    context.time().later(REBALANCE_RETRY, this::retryBelowShare);
+                }
+                each.lanes().onHeartbeat(processes.hasOpenLanes(group, each.topic()));
+                each.serve(); // resume delivery, which is paused while heartbeats fail
+            }
         }
         if (!before.equals(others())) {
             members.values().forEach(member -> member.events().run());
@@ -529,7 +575,7 @@ final class PartitionAssignor {
     /** Makes the local members of a group resume at offsets that were just set. Session thread only. */
     void onOffsetsSet(Connection connection, Group group) throws SQLException {
         if (consumed.values().stream().anyMatch(each -> each.group().id() == group.id())) {
-            heartbeat(connection);
+            rebalance(connection, Set.of(group.name()));
         }
     }
 
