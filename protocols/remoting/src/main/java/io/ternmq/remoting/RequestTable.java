@@ -193,7 +193,7 @@ final class RequestTable {
 
     private void operations(RemotingContext context) {
         BrokerRequests broker = new BrokerRequests(context, admin);
-        add(Principal::requireRead, broker::runtimeStats, RequestCode.GET_BROKER_RUNTIME_INFO);
+        add(Principal::requireAuthenticated, broker::runtimeStats, RequestCode.GET_BROKER_RUNTIME_INFO);
         add(Principal::requireRead, broker::settings, RequestCode.GET_BROKER_CONFIG, RequestCode.GET_NAMESRV_CONFIG);
         add(Principal::requireRead, broker::traffic, RequestCode.VIEW_BROKER_STATS_DATA);
         add(Principal::requireOperator, broker::disableWrites, RequestCode.WIPE_WRITE_PERM_OF_BROKER);

@@ -24,7 +24,11 @@ public final class BrokerRequests {
     }
 
     public void runtimeStats(Exchange exchange, RemotingFrame request) {
-        admin.queryDiagnostics(exchange, shard -> JsonObjectBody.of("table", shard.runtimeStats(startedMs)));
+        if (exchange.connection().principal().mayRead()) {
+            admin.queryDiagnostics(exchange, shard -> JsonObjectBody.of("table", shard.runtimeStats(startedMs)));
+        } else {
+            exchange.succeed(JsonObjectBody.of("table", ShardDiagnostics.status(exchange.shard())));
+        }
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {

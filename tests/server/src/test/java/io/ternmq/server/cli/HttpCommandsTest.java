@@ -41,6 +41,9 @@ class HttpCommandsTest {
             tern.fail("topic delete orders --credentials " + shop);
             tern.fail("list orders --credentials " + shop);
             tern.fail("pub orders --body x --credentials " + shop);
+            var remoting = new ServerCommands(server.address());
+            remoting.succeed("health --credentials " + shop);
+            remoting.fail("health");
             tern.succeed("audit --credentials " + admin);
             assertThat(tern.out()).contains("admin  user put shop");
             tern.succeed("topic describe orders --credentials " + admin);

@@ -63,12 +63,25 @@ final class BrokerRuntimeStats {
         return texts;
     }
 
+    /** Returns the part that every authenticated client may see. The reason for a read-only log may name files. */
+    static Map<String, String> status(Broker broker) {
+        ShardStats shard = broker.stats();
+        return Map.of(
+                "product",
+                "TernMQ", // Clients check this before using TernMQ extensions.
+                "brokerActive",
+                Boolean.toString(shard.stoppedReason() == null),
+                "logDamageCount",
+                Long.toString(shard.corruptionCount()),
+                "readOnlyReason",
+                broker.readOnlyReason() == null ? "" : "see the server log");
+    }
+
     private void putBroker(long oldestMs) {
         ShardStats shard = broker.stats();
-        table.put("product", "TernMQ"); // Clients check this before using TernMQ extensions.
+        table.putAll(status(broker));
         table.put("brokerVersion", RemotingVersion.V5_5_0);
         table.put("brokerVersionDesc", "V5_5_0");
-        table.put("brokerActive", shard.stoppedReason() == null);
         table.put("bootTimestamp", startedMs);
         table.put("startAcceptSendRequestTimeStamp", startedMs);
         table.put("runtime", (broker.clock().time() - startedMs) / SECOND_MS + " seconds");
@@ -76,7 +89,6 @@ final class BrokerRuntimeStats {
         table.put("commitLogMaxOffset", shard.committedPosition());
         table.put("earliestMessageTimeStamp", oldestMs);
         table.put("shardTimeAheadMillis", broker.timeAheadMs());
-        table.put("logDamageCount", shard.corruptionCount());
         table.put("readOnlyReason", Objects.requireNonNullElse(broker.readOnlyReason(), ""));
     }
 

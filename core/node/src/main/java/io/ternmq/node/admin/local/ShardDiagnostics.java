@@ -111,6 +111,11 @@ public final class ShardDiagnostics {
                 : service.messages().index(topic, queueId, from, countMax);
     }
 
+    /** Returns the runtime statistics that say whether the broker works. Needs no role; callable from any thread. */
+    public static Map<String, String> status(LocalShard shard) {
+        return BrokerRuntimeStats.status(shard.broker());
+    }
+
     /** Returns the broker's runtime statistics under RocketMQ's names. */
     public Map<String, String> runtimeStats(long startedMs) {
         return BrokerRuntimeStats.of(
