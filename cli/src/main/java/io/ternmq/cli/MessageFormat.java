@@ -6,6 +6,8 @@ import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.message.BinaryFields;
+import io.ternmq.protocol.message.PropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -63,15 +65,23 @@ final class MessageFormat {
         line.append("  ").append(Instant.ofEpochMilli(message.storedMs()));
         line.append("  ").append(message.id());
         if (!message.tag().isEmpty()) {
-            line.append("  tag=").append(message.tag());
+            line.append("  tag=").append(field(message.tag()));
         }
         if (!message.keys().isEmpty()) {
-            line.append("  keys=").append(MessageKeys.unescape(message.keys()));
+            line.append("  keys=").append(field(MessageKeys.unescape(message.keys())));
+        } else if (message.properties().containsKey(PropertyNames.BINARY_KEY)) {
+            Optional.ofNullable(BinaryFields.of(message.properties()).key())
+                    .ifPresent(key -> line.append("  keys=").append(body(key, true)));
         }
         if (message.reconsumeTimes() > 0) {
             line.append("  retries=").append(message.reconsumeTimes());
         }
         return line.append("  ").append(body(message.body(), hex)).toString();
+    }
+
+    /** Unlike a body, a key or a tag must not break its line. */
+    private static String field(String text) {
+        return body(text.getBytes(StandardCharsets.UTF_8), text.chars().anyMatch(Character::isISOControl));
     }
 
     /** Returns a body as text if it is printable, and otherwise in hex. */
