@@ -4,6 +4,7 @@ import io.ternmq.broker.send.AtomicProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.command.AppendRule;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sysFlag the compression flags
  * @param bornMs the original creation time
  * @param alongside what is stored atomically with the message
+ * @param queueId {@link #ANY_QUEUE} to place it like a new message
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 record ResendRequest(
@@ -30,13 +32,14 @@ record ResendRequest(
         int flag,
         int sysFlag,
         long bornMs,
-        AppendRule alongside)
+        AppendRule alongside,
+        int queueId)
         implements AtomicProduceRequest {
 
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
 
     ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
-        this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE);
+        this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE, ANY_QUEUE);
     }
 
     static ResendRequest of(MessageRecord record, String topic) {
@@ -58,23 +61,27 @@ record ResendRequest(
         all.values().removeIf(String::isEmpty); // the log cannot store empty property values
 
         return newBody == null
-                ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside)
-                : new ResendRequest(topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs, alongside);
+                ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside, queueId)
+                : new ResendRequest(
+                        topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs, alongside, queueId);
     }
 
     ResendRequest with(AppendRule rule) {
-        return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule);
+        return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule, queueId);
+    }
+
+    /** Returns a copy for the queue that a timer's producer has chosen. An ordering key chooses anew. */
+    ResendRequest toQueueOf(MessageRecord timer) {
+        int chosen = properties.containsKey(PropertyNames.SHARDING_KEY)
+                ? ANY_QUEUE
+                : (int) MessageProperties.number(timer.property(PropertyNames.REAL_QUEUE_ID), ANY_QUEUE);
+        return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, alongside, chosen);
     }
 
     /** Returns no limit, so that a message resent to a retry topic is not dead-lettered before it has failed again. */
     @Override
     public int retryMax() {
         return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public int queueId() {
-        return ANY_QUEUE;
     }
 
     @Override

@@ -164,7 +164,9 @@ public final class TimedMessages implements TimerAdmin {
                 find(key.topic(), key.uniqueKey(), NextTimers.COUNT_MAX).timers()) {
             if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
                 boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
-                    copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), key.topic())
+                    MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                    copy[0] = ResendRequest.of(record, key.topic())
+                            .toQueueOf(record)
                             .with(
                                     null,
                                     // marks the copy as an intentional duplicate

@@ -9,12 +9,14 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.OutgoingProperties;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -93,16 +95,19 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
             throw new InvalidRequestException(
                     "edit: a delay or an id (expected: neither; a dead letter is sent at once, under its own id)");
         }
+        Map<String, String> stored = OutgoingProperties.unchecked(before);
         byte[] body = converters.write(after.body());
         return new MessageAdmin.Edit(
                 AdminValues.changed(before.topic(), after.topic()),
                 Arrays.equals(body, dead.body()) ? null : body,
-                AdminValues.changes(AdminValues.properties(before), AdminValues.properties(after)));
+                AdminValues.changes(stored, OutgoingProperties.edited(after, stored)));
     }
 
     private static Message editable(ReceivedMessage dead) {
-        Message message =
-                Message.to(dead.topic()).body(dead.body()).keys(dead.keys()).priority(dead.priority());
+        Message message = Message.to(dead.topic())
+                .body(dead.body())
+                .keys(dead.keys().stream().filter(MessageKeys::isValid).toList())
+                .priority(dead.priority());
         message = dead.tag().map(message::tag).orElse(message);
         message = dead.orderingGroup().map(message::orderingGroup).orElse(message);
         message = dead.lane().map(message::lane).orElse(message);
