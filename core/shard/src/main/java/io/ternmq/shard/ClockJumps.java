@@ -47,10 +47,21 @@ final class ClockJumps {
     ClockJumps(LongSupplier retentionMs, LongSupplier shortestTopicMs, @Nullable String persisted) {
         this.shortestTopicMs = shortestTopicMs;
         this.retentionMs = retentionMs;
+        gaps.addAll(parse(persisted));
+    }
+
+    private static List<Gap> parse(@Nullable String persisted) {
+        List<Gap> gaps = new ArrayList<>();
         String[] fields = persisted == null ? new String[0] : persisted.split(SEPARATOR, -1);
         for (int i = 1; i + 1 < fields.length; i += 2) {
             gaps.add(new Gap(Long.parseLong(fields[i]), Long.parseLong(fields[i + 1])));
         }
+        return gaps;
+    }
+
+    /** Like {@link #ageMs}, from the persisted setting. Thread-safe. */
+    static long persistedAgeMs(@Nullable String persisted, long timeMs, long nowMs) {
+        return ageMs(parse(persisted), timeMs, nowMs);
     }
 
     /**

@@ -316,6 +316,11 @@ public final class Shard implements AutoCloseable {
         return loop.timeMs();
     }
 
+    /** Returns the age that retention gives to data of this store time. Downtime and clock jumps do not count. */
+    public long retentionAgeMs(long storedMs) {
+        return Math.max(0, ClockJumps.persistedAgeMs(catalog().setting(ClockJumps.KEY), storedMs, timeMs()));
+    }
+
     /**
      * Converts a wall-clock time to shard time, for scheduling work that must not run earlier. Thread-safe.
      *

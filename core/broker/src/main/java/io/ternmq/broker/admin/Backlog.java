@@ -190,7 +190,7 @@ public final class Backlog {
             return 0;
         }
         LogSettings.RetentionPolicy server = shard.shard().retention();
-        long ageMs = shard.timeMs() - storedMs;
+        long ageMs = shard.shard().retentionAgeMs(storedMs);
         if (topic.retention().isDeclared()) {
             return topic.retention().usedPercent(ageMs, (double) entry.size(0) * (end - offset), server.ageMs());
         }
