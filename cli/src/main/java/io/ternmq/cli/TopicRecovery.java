@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /** Appends one topic of restored data directories to a running queue. */
 public final class TopicRecovery implements AutoCloseable {
@@ -26,8 +27,11 @@ public final class TopicRecovery implements AutoCloseable {
     private final TernMQ queue;
     private final CopyEndpoint target;
 
-    /** @param missing how many of the messages the target does not have afterwards */
-    public record Result(long messages, long missing) {}
+    /**
+     * @param missing how many of the messages the target does not have afterwards
+     * @param delayed how many delayed messages were appended
+     */
+    public record Result(long messages, long missing, long delayed) {}
 
     /** Connects to the target, so that a wrong address fails before a backup is unpacked. */
     public TopicRecovery(CommandContext context, ServerOptions server, String topic, String newName) {
@@ -55,8 +59,11 @@ public final class TopicRecovery implements AutoCloseable {
         return TernMQ.at(address).set("retention.time", CopyCommand.KEEP_ALL).open();
     }
 
-    /** @param shards for each shard, a directory that an embedded queue can open */
-    public Result from(List<Path> shards) {
+    /**
+     * @param shards for each shard, a directory that an embedded queue can open
+     * @param isCancelled tests, by id and due time, whether a delayed message is to be left out
+     */
+    public Result from(List<Path> shards, BiPredicate<String, Long> isCancelled) {
         List<TernMQ> opened = new ArrayList<>();
         try {
             List<TopicAppend.Source> sources = new ArrayList<>();
@@ -67,14 +74,15 @@ public final class TopicRecovery implements AutoCloseable {
                 sources.add(new TopicAppend.Source(QueueCopy.source(endpoint, null), endpoint));
             }
             requireTopic(sources);
-            CopyCount count = new TopicAppend(
+            TopicAppend append = new TopicAppend(
                             sources,
                             target,
                             NameEscaping.escape(topic),
                             NameEscaping.escape(newName),
                             notice -> context.err().println("tern restore: " + notice))
-                    .run();
-            return new Result(count.source(), count.source() - count.target());
+                    .withoutCancelled(isCancelled);
+            CopyCount count = append.run();
+            return new Result(count.source(), count.source() - count.target(), append.delayedCount());
         } finally {
             opened.forEach(TernMQ::close);
         }

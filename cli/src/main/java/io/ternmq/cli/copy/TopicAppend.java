@@ -161,7 +161,10 @@ public final class TopicAppend {
                     ? first.endpoint.numbered(topic, all)
                     : NumberedPartitions.inRouteOrder(all);
         }
-        PartitionMap map = first.endpoint.partitionMap(topic, all);
+        // A salvaged metadata shard may lack the topic.
+        PartitionMap map = sources.indexOf(first) == 0
+                ? first.endpoint.partitionMap(topic, all)
+                : PartitionMap.over(sources.size());
         // Every shard has a topic's queues, also if the map leaves it out.
         int shardCount = found.values().stream()
                 .filter(each -> each.source.endpoint.range(each.partition).end() > 0)

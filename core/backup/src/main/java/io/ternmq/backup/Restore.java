@@ -17,23 +17,29 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.BufferAccess;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.timer.TimerKey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
@@ -61,9 +67,15 @@ public final class Restore {
     private final RestorePoint point;
     private final BackupHistory history;
     private final List<String> warnings;
+    /** By shard number; filled as the shards are restored. */
+    private final List<Catalog> catalogs = new ArrayList<>();
+
     private boolean isSalvage;
     private boolean keepsSchedules = true;
     private boolean hasSilence;
+    /** Null unless the metadata shard is damaged. */
+    private @Nullable LostTopics metadataLosses;
+
     private long doneBytes;
     private int shardCount;
 
@@ -216,7 +228,9 @@ public final class Restore {
         List<String> missing = new ArrayList<>();
         for (int number = 0; number < shardCount; number++) {
             LogDirectory node = number == 0 ? root : root.child(SHARDS).child(Integer.toString(number));
-            boolean isDamaged = assemble(number, node.child(SHARD), options.progress);
+            long untilMs = point.logTimesMs().get(number);
+            boolean isDamaged =
+                    assemble(manifest.shards().get(number), untilMs, untilMs, node.child(SHARD), options.progress);
             for (String loss : open(number, node.child(SHARD), options, isDamaged)) {
                 missing.add("shard " + number + ": " + loss);
             }
@@ -235,11 +249,44 @@ public final class Restore {
         return missing;
     }
 
-    /** Returns whether the log that was written is corrupt. */
-    private boolean assemble(int number, LogDirectory directory, LongConsumer progress) throws IOException {
-        ShardImage shard = manifest.shards().get(number);
-        long untilMs = point.logTimesMs().get(number);
-        StoredBase base = intactBase(shard, untilMs);
+    /**
+     * The delayed messages of a topic that were cancelled after the restore point.
+     *
+     * @param contains tests a message id and a due time
+     * @param knownUntil later cancellations are in no backup
+     */
+    public record Cancellations(BiPredicate<String, Long> contains, Instant knownUntil) {}
+
+    /**
+     * Reads a topic's cancellations from the newest backup that also covers the restore point. Call after {@link #into}.
+     *
+     * @param scratch a new directory, which holds one shard's log at a time
+     */
+    public Cancellations cancellations(String topic, Path scratch) throws IOException {
+        BackupManifest later = point.newestCovering(store, warnings::add);
+        Set<TimerKey> keys = new HashSet<>();
+        for (int number = 0; number < catalogs.size(); number++) {
+            ShardImage shard = later.shards().get(number);
+            Topic timers = catalogs.get(number).topic(Names.TIMER_TOPIC);
+            long afterMs = point.logTimeMs(number);
+            if (timers != null && shard.timeMs() > afterMs) {
+                LogDirectory directory = DiskDirectory.open(scratch);
+                if (assemble(shard, afterMs, EVERYTHING, directory, bytes -> {})) {
+                    warnings.add(
+                            "Backup " + later.id() + " is damaged, and may lack cancellations of delayed messages");
+                }
+                keys.addAll(new CancellationScan(topic, timers, afterMs).run(directory, shard.logId()));
+                deleteTree(scratch);
+            }
+        }
+        return new Cancellations(
+                (id, dueMs) -> keys.contains(new TimerKey(topic, id, dueMs)), Instant.ofEpochMilli(later.timeMs()));
+    }
+
+    /** Writes a log that covers the log times from {@code fromMs} to {@code untilMs}. Returns whether it is corrupt. */
+    private boolean assemble(ShardImage shard, long fromMs, long untilMs, LogDirectory directory, LongConsumer progress)
+            throws IOException {
+        StoredBase base = intactBase(shard, fromMs);
         boolean isDamaged = false;
         try (var files = new LogAssembler(directory, untilMs)) {
             if (base.position() > 0) {
@@ -324,22 +371,28 @@ public final class Restore {
                 ShardSettings.of(settings, ShardSettings.Flush.SYNC), directory, options.clock, ShardListener.NO_OP)) {
             CommitLog log = opened.log();
             opened.publishAll();
+            catalogs.add(opened.catalog());
             if (number == 0) {
                 // The metadata can name a shard shortly before that shard's first entry.
                 shardCount =
                         Math.max(shardCount, Math.min(manifest.shards().size(), namedShardCount(opened.catalog())));
             }
-            List<String> missing = List.of();
+            List<String> missing = new ArrayList<>();
+            var lostTopics = new LostTopics(opened);
             if (isDamaged || log.corruptionCount() > 0 || log.readOnlyReason() != null) {
                 requireSalvage("The backup lacks a part of the log of shard " + number);
-                missing = SalvageReport.of(opened, directory, shard.clock());
+                missing.addAll(SalvageReport.of(opened, directory, shard.clock(), lostTopics));
                 log.acceptCorruption();
             }
             boolean unused = log.checkpointNow(log.lastTimeMs());
+            missing.addAll(lostTopics.rebuild());
+            if (number == 0) {
+                metadataLosses = missing.isEmpty() ? null : lostTopics;
+            } else if (metadataLosses != null) {
+                missing.addAll(metadataLosses.undefinedIn(opened));
+            }
             var restored = new RestoredSettings(opened);
-            long restoredMs = Math.max(
-                    log.lastTimeMs(),
-                    Math.min(shard.timeMs(), point.logTimesMs().get(number)));
+            long restoredMs = Math.max(log.lastTimeMs(), point.logTimeMs(number));
             restored.hold(restoredMs, options.holdUntilMs, options.clock.time());
             restored.beginHistory(history);
             hasSilence |= restored.silenceAlerts();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,32 @@ record RestorePoint(BackupManifest manifest, List<Long> logTimesMs, int nextTime
                 .mapToLong(backup -> Math.min(backup.earliestMs(), backup.timeMs()))
                 .min()
                 .orElseThrow();
+    }
+
+    /** Returns the restore point in a shard's log time. */
+    long logTimeMs(int shard) {
+        return Math.min(logTimesMs.get(shard), manifest.shards().get(shard).timeMs());
+    }
+
+    /** Returns the newest readable backup whose log includes the restore point. */
+    BackupManifest newestCovering(BackupStore store, Consumer<String> problems) throws IOException {
+        for (String id : BackupManifest.ids(store).stream()
+                .takeWhile(newer -> !newer.equals(manifest.id()))
+                .toList()) {
+            try {
+                BackupManifest other = BackupManifest.read(store, id);
+                if (other.history().equals(manifest.history())
+                        && other.series().equals(manifest.series())
+                        && other.shards().size() >= logTimesMs.size()
+                        && IntStream.range(0, logTimesMs.size())
+                                .allMatch(shard -> other.earliestLogMs(shard) <= logTimeMs(shard))) {
+                    return other;
+                }
+            } catch (IOException e) {
+                problems.accept(String.valueOf(e.getMessage()));
+            }
+        }
+        return manifest;
     }
 
     /** Returns the number of shards up to the last one whose log has an entry until the restore point. */

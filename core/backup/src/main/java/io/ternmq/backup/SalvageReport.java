@@ -4,9 +4,12 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogDump;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.ClockHistory;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.TopicDeleted;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +25,8 @@ final class SalvageReport implements LogDump.Visitor {
 
     private final CommitLog log;
     private final ClockHistory clock;
+    private final LostTopics lostTopics;
+    private final MessageRecord message = new MessageRecord();
     private final Map<Integer, String> partitions = new HashMap<>();
     private final Map<Integer, Long> nextOffsets = new HashMap<>();
     private final List<String> lines = new ArrayList<>();
@@ -29,20 +34,29 @@ final class SalvageReport implements LogDump.Visitor {
     private long nextPosition;
     private long timeMs;
 
-    private SalvageReport(ShardLog opened, ClockHistory clock) {
+    private SalvageReport(ShardLog opened, ClockHistory clock, LostTopics lostTopics) {
+        this.lostTopics = lostTopics;
         this.log = opened.log();
         this.clock = clock;
         this.nextPosition = log.startPosition();
         for (Topic topic : opened.catalog().topics()) {
             for (int id = 0; id < topic.queueCount(); id++) {
-                partitions.put(topic.queueNo(id), "topic " + NameEscaping.unescape(topic.name()) + ", partition " + id);
+                partitions.put(topic.queueNo(id), name(topic.name(), id));
             }
         }
     }
 
-    /** @param opened with a published catalog */
-    static List<String> of(ShardLog opened, LogDirectory directory, ClockHistory clock) throws IOException {
-        var report = new SalvageReport(opened, clock);
+    private static String name(String topic, int queueId) {
+        return "topic " + NameEscaping.unescape(topic) + ", partition " + queueId;
+    }
+
+    /**
+     * @param opened with a published catalog
+     * @param lostTopics is shown the log too
+     */
+    static List<String> of(ShardLog opened, LogDirectory directory, ClockHistory clock, LostTopics lostTopics)
+            throws IOException {
+        var report = new SalvageReport(opened, clock, lostTopics);
         try (LogDump dump = LogDump.open(directory, opened.log().logId())) {
             dump.visit(opened.log().startPosition(), report);
         }
@@ -82,6 +96,11 @@ final class SalvageReport implements LogDump.Visitor {
 
     @Override
     public boolean message(LogDump.Row record, DirectBuffer buffer, int index, int length) {
+        if (record.valid()
+                && record.queueNo() >= 0
+                && lostTopics.onMessage(record.queueNo(), message.wrap(buffer, index, length))) {
+            partitions.put(record.queueNo(), name(message.topic(), message.queueId()));
+        }
         if (record.kind() == MESSAGE_KIND) {
             reach(record.queueNo(), record.queueOffset());
             nextOffsets.put(record.queueNo(), record.queueOffset() + 1);
@@ -96,6 +115,9 @@ final class SalvageReport implements LogDump.Visitor {
     public boolean control(LogDump.Row record, DirectBuffer buffer, int index, int length) {
         if (!record.valid()) {
             add("possibly a change of topics, groups or offsets, stored at " + time(timeMs));
+        } else if (record.kind() <= Byte.MAX_VALUE
+                && ControlRecord.decode(record.kind(), buffer, index, length) instanceof TopicDeleted deleted) {
+            lostTopics.onDeleted(deleted);
         }
         return true;
     }

@@ -7,7 +7,7 @@ import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 
-/** Writes settings into the log of a shard that is not running. */
+/** Writes settings and topics into the log of a shard that is not running. */
 public final class OfflineSettings {
     private OfflineSettings() {}
 
@@ -24,7 +24,8 @@ public final class OfflineSettings {
         append(log, new SettingDeleted(key));
     }
 
-    private static void append(CommitLog log, ControlRecord record) {
+    /** Appends any change of the state, under the conditions of {@link #put}. */
+    public static void append(CommitLog log, ControlRecord record) {
         RecordOutput payload = new RecordOutput();
         record.encode(payload);
         log.beginBatch(log.lastTimeMs());

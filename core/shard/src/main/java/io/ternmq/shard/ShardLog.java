@@ -109,6 +109,11 @@ public final class ShardLog implements AutoCloseable {
         return state.settings().get(key);
     }
 
+    /** Returns how many queue numbers were assigned. Call before a shard is created from this log. */
+    public int createdQueueCount() {
+        return state.topics().createdQueueCount();
+    }
+
     /** Publishes the whole state to the catalog. A follower calls this before it starts replicating. */
     public void publishAll() {
         state.markAllChanged();

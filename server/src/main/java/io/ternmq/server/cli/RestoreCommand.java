@@ -183,9 +183,19 @@ final class RestoreCommand extends QueueCommand {
                 long holdUntilMs = context.clock().time() + HOLD_MAX.toMillis();
                 Map<String, Object> fields =
                         fields(restore, time, write(restore.withoutSchedules(), scratch, new byte[0], holdUntilMs));
-                TopicRecovery.Result result = recovery.from(IntStream.range(0, restore.shardCount())
-                        .mapToObj(number -> Restore.shardDirectory(scratch, number))
-                        .toList());
+                var cancellations =
+                        new LaterCancellations(restore, name, scratch.resolve("later"), context.err()::println);
+                TopicRecovery.Result result = recovery.from(
+                        IntStream.range(0, restore.shardCount())
+                                .mapToObj(number -> Restore.shardDirectory(scratch, number))
+                                .toList(),
+                        target.equals(name) ? cancellations : (messageId, dueMs) -> false);
+                if (result.delayed() > 0) {
+                    context.err()
+                            .println("tern restore: " + result.delayed() + " delayed messages are pending again,"
+                                    + " including any that were cancelled after "
+                                    + cancellations.knownUntil().orElse(time));
+                }
                 fields.put("topic", target);
                 fields.put("messages", result.messages());
                 fields.put("missing", result.missing());

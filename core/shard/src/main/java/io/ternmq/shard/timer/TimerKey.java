@@ -22,7 +22,8 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
 
     private static final int HASH_MASK = (1 << HASH_BITS) - 1;
 
-    static TimerKey of(MessageRecord record) {
+    /** Returns the key of a record of the timer topic. */
+    public static TimerKey of(MessageRecord record) {
         return new TimerKey(
                 Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
                 Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),

@@ -11,10 +11,13 @@ import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.QueueSelectors;
 import io.ternmq.Reader;
+import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.AlertMetric;
 import io.ternmq.junit.TestClock;
+import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -33,6 +37,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator does after a mistake or a loss. */
@@ -87,6 +92,108 @@ class RecoveryCommandsTest {
             assertThat(mq.admin().topic("recovered").orElseThrow().messages()).isEqualTo(20);
             assertThat(folder.toFile().list()).containsExactlyInAnyOrder("data", "backups");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void aRecoveryLeavesOutTheTimersThatWereCancelledSince(int shards, boolean deletes) throws Exception {
+        Path backups = folder.resolve("backups");
+        try (var server = start("data", shards);
+                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            var tern = new ServerCommands(server.address());
+            mq.admin().putTopic("orders", 1);
+            List<SendReceipt> timers = IntStream.range(0, 6)
+                    .mapToObj(i -> mq.send(Message.to("orders").body("t" + i).delay(Duration.ofHours(1))))
+                    .toList();
+            tern.succeed("backup " + backups + " --json");
+            String restore = "restore " + backups + " --topic orders --until "
+                    + tern.json().text("time", "");
+            mq.admin().purgeTopic("orders");
+            timers.subList(1, 5).forEach(mq::recall);
+            if (deletes) {
+                mq.admin().deleteTopic("orders");
+            }
+            tern.succeed("backup " + backups);
+
+            tern.succeed(restore);
+            assertThat(mq.admin().delayed("orders").next(10))
+                    .map(timer -> timer.message().text())
+                    .containsExactlyInAnyOrder("t0", "t5");
+            assertThat(tern.err()).contains("4 delayed messages were cancelled");
+            assertThat(tern.err().contains("2 delayed messages are pending again"))
+                    .isEqualTo(deletes);
+            tern.succeed(restore + " --as all");
+            assertThat(mq.admin().delayed("all").next(10)).hasSize(6);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "2, 2"})
+    void aSalvageRebuildsATopicWhoseCreationIsLost(int shards, int damagedShards) throws Exception {
+        Path backups = folder.resolve("backups");
+        try (var server = start("old", shards);
+                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.send(Message.to("deleted").body("gone"));
+            mq.admin().deleteTopic("deleted");
+            mq.admin().putTopic("invoices", 2);
+            IntStream.range(0, 8).forEach(i -> mq.send(Message.to("invoices").body("intact")));
+            new ServerCommands(server.address()).succeed("backup " + backups);
+        }
+        try (var parts = Files.newDirectoryStream(backups, "*-log-[0-" + (damagedShards - 1) + "]-*.part")) {
+            for (Path part : parts) {
+                Files.writeString(
+                        part,
+                        Files.readString(part, ISO_8859_1).replaceAll("invoices(?=\0\0\0\2)", "XXXXXXXX"),
+                        ISO_8859_1);
+            }
+        }
+        alone.succeedAlone(
+                "restore", backups.toString(), "--data", folder.resolve("new").toString(), "--salvage");
+
+        try (var server = start("new", shards);
+                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.admin().putTopic("later", 8);
+            assertThat(mq.admin().topic("later").orElseThrow().messages()).isZero();
+            assertThat(mq.admin().messages("invoices").browse(MessageSelection.ALL))
+                    .hasSize(8);
+            assertThat(mq.admin().topic("deleted")).isEmpty();
+        }
+        assertThat(alone.err()).contains("the settings of topic invoices");
+    }
+
+    @Test
+    void theTimeInABackupDoesNotCountTowardsTheAlertForExpiringMessages() throws Exception {
+        String backups = folder.resolve("backups").toString();
+        TestClock clock = TestClock.standing();
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("old"))
+                .set("backup.destination", backups)
+                .using(clock)
+                .open()) {
+            mq.admin().putTopic("orders", 1, Map.of("retention.time", "4d"));
+            mq.send(Message.to("orders").body("unread"));
+            var engine = EngineMQ.engineOf(mq);
+            engine.commit("billing", Map.of(engine.writable("orders").get().get(0), 0L))
+                    .get();
+            clock.advance(Duration.ofDays(1));
+            mq.send(Message.to("orders").body("unread"));
+            mq.admin().backup();
+        }
+        alone.succeedAlone("restore", backups, "--data", folder.resolve("new").toString());
+        clock.advance(Duration.ofDays(10));
+
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("new")).using(clock).open()) {
+            var reading = EngineMQ.engineOf(mq).serverAdmin().monitor().reading(Set.of(AlertMetric.EXPIRING));
+            assertThat(reading.lags().get("billing").retentionPercent()).isBetween(24, 26);
+        }
+    }
+
+    private ServerFixture start(String directory, int shards) throws Exception {
+        return ServerFixture.start(
+                folder.resolve(directory),
+                "server.shards=" + shards,
+                "broker.port=" + NodePorts.find(1).get(0),
+                "grpc.enabled=false",
+                "mqtt.enabled=false");
     }
 
     /** Kafka's and RocketMQ's producers map keys to partitions by rules of their own. */
