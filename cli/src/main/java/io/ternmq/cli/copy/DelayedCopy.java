@@ -105,7 +105,7 @@ final class DelayedCopy {
         WaitingCopies.Copy copy =
                 sides.waiting().inSource(CopyMark.DELAYED + delayed.topic(), delayed.dueMs(), delayed.message());
         if (!copy.isInTarget() && !mayWait) {
-            send(copy, delayed, topic, Map.of());
+            send(copy, delayed, topic, topic.layout(), Map.of());
         }
         return !copy.isInTarget();
     }
@@ -121,7 +121,8 @@ final class DelayedCopy {
         boolean isDatabase = sides.to().isDatabase();
         String destination = isDatabase ? origin : GroupTopics.RETRIES + group;
         TopicCopy topic = topics.apply(destination);
-        if (topic == null || topics.apply(origin) == null) {
+        TopicCopy original = topics.apply(origin);
+        if (topic == null || original == null) {
             return false;
         }
         WaitingCopies.Copy copy = sides.waiting().inSource(CopyMark.RETRY + group, message.attempt(), message);
@@ -130,13 +131,18 @@ final class DelayedCopy {
                     copy,
                     new CopySource.Delayed(destination, dueMs, message, null),
                     topic,
+                    topic.layout().inShardsOf(original.layout()),
                     isDatabase ? Map.of(PropertyNames.RETRY_GROUP, group) : Map.of(PropertyNames.RETRY_TOPIC, origin));
         }
         return !copy.isInTarget();
     }
 
     private void send(
-            WaitingCopies.Copy copy, CopySource.Delayed delayed, TopicCopy topic, Map<String, String> reserved) {
+            WaitingCopies.Copy copy,
+            CopySource.Delayed delayed,
+            TopicCopy topic,
+            PartitionLayout layout,
+            Map<String, String> reserved) {
         if (copy.isSent) {
             return; // the source listed this message twice
         }
@@ -149,7 +155,7 @@ final class DelayedCopy {
         topic.prepareSend();
         inFlight.add(sides.to()
                 .sending(engine.send(
-                        topic.layout().place(delayed.partition(), content.routing(delayed.topic()), stored.id()),
+                        layout.place(delayed.partition(), content.routing(delayed.topic()), stored.id()),
                         content.copy(sides.to(), delayed.topic(), Instant.ofEpochMilli(delayed.dueMs()), added))));
         inFlightBytes += stored.body().length;
         if (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {

@@ -9,6 +9,8 @@ import io.ternmq.admin.NameEscaping;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +108,18 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
         return BY_KEY.isBound(message)
                 ? BY_KEY.select(message, targets)
                 : targets.get(Math.floorMod(id.hashCode(), targets.size()));
+    }
+
+    /** Restricts a retry topic to the shards of the original topic, since its consumers poll no others. */
+    PartitionLayout inShardsOf(PartitionLayout original) {
+        Set<String> shards = original.targets.stream().map(Partition::broker).collect(Collectors.toSet());
+        return new PartitionLayout(
+                sources,
+                targets.stream()
+                        .filter(target -> shards.contains(target.broker()))
+                        .toList(),
+                kind,
+                match);
     }
 
     /** Returns whether later messages of the ordering group go to another partition. */
