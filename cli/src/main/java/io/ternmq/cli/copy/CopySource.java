@@ -49,7 +49,7 @@ public interface CopySource {
 
     /**
      * @param topic the destination topic; for a retry, {@code message.partition()} names the original topic
-     * @param partition the destination partition; null if it is unknown
+     * @param partition the destination partition; null if it is unknown, or the message's key selects it
      */
     record Delayed(
             String topic,

@@ -94,8 +94,12 @@ final class TernSource implements CopySource {
                 throw CopiedMessages.codecMissing(timer.message().id(), timer.topic());
             }
             MessageView view = timer.message();
-            var partition = new Partition(timer.topic(), Objects.requireNonNullElse(view.broker(), firstShard), (int)
-                    MessageProperties.number(view.properties().get(PropertyNames.REAL_QUEUE_ID), view.partition()));
+            String queueId = view.properties().get(PropertyNames.REAL_QUEUE_ID);
+            boolean followsKey = queueId != null && queueId.startsWith("+");
+            Partition partition = followsKey
+                    ? null
+                    : new Partition(timer.topic(), Objects.requireNonNullElse(view.broker(), firstShard), (int)
+                            MessageProperties.number(queueId, view.partition()));
             action.accept(new Delayed(
                     timer.topic(), timer.deliverAt().toEpochMilli(), CopiedMessages.stored(timer), partition));
         });

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,11 +71,12 @@ record ResendRequest(
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule, queueId);
     }
 
-    /** Returns a copy for the queue that a timer's producer has chosen. An ordering key chooses anew. */
+    /** Returns a copy for the queue that a timer's producer has chosen. A timer that follows its key is placed anew. */
     ResendRequest toQueueOf(MessageRecord timer) {
-        int chosen = properties.containsKey(PropertyNames.SHARDING_KEY)
+        String stored = timer.property(PropertyNames.REAL_QUEUE_ID);
+        int chosen = Destination.followsKey(stored) || properties.containsKey(PropertyNames.SHARDING_KEY)
                 ? ANY_QUEUE
-                : (int) MessageProperties.number(timer.property(PropertyNames.REAL_QUEUE_ID), ANY_QUEUE);
+                : (int) MessageProperties.number(stored, ANY_QUEUE);
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, alongside, chosen);
     }
 

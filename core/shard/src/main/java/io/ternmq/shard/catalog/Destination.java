@@ -21,6 +21,11 @@ public final class Destination {
         }
     }
 
+    /** Returns whether a value of {@link PropertyNames#REAL_QUEUE_ID} lets its message follow its key. */
+    public static boolean followsKey(@Nullable String stored) {
+        return stored != null && stored.startsWith(FOLLOWS_KEY);
+    }
+
     /**
      * Returns the message's queue, or -1 if it names none.
      *
@@ -28,7 +33,7 @@ public final class Destination {
      */
     public static int queueId(Map<String, String> properties, @Nullable Topic topic) {
         String stored = properties.getOrDefault(PropertyNames.REAL_QUEUE_ID, "");
-        int ofKey = topic != null && stored.startsWith(FOLLOWS_KEY) ? queueOfKey(properties, topic) : -1;
+        int ofKey = topic != null && followsKey(stored) ? queueOfKey(properties, topic) : -1;
         try {
             return ofKey >= 0 ? ofKey : Integer.parseInt(stored.strip());
         } catch (NumberFormatException e) {

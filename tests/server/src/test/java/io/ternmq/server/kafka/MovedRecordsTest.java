@@ -53,8 +53,8 @@ class MovedRecordsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int PARTITIONS = 6;
     private static final Header DELAYED = new RecordHeader("tern-delay-ms", "3600000".getBytes(UTF_8));
-    /** The properties that a move is documented to add. */
-    private static final Set<String> ADDED = Set.of("COPIED_FROM", "REDRIVEN_FROM");
+    /** The properties that a move is documented to add, and the header that a send consumes. */
+    private static final Set<String> IGNORED = Set.of("COPIED_FROM", "REDRIVEN_FROM", DELAYED.key());
     /** By shard count. */
     private static final Map<Integer, KafkaSetup> SERVERS = new HashMap<>();
 
@@ -72,7 +72,7 @@ class MovedRecordsTest {
                     text(value),
                     timestamp,
                     Stream.of(headers)
-                            .filter(header -> !ADDED.contains(header.key()))
+                            .filter(header -> !IGNORED.contains(header.key()))
                             .map(header -> header.key() + "=" + text(header.value()))
                             .toList());
         }
