@@ -232,6 +232,13 @@ class ClientCommandsTest {
     }
 
     @Test
+    void theMessagesOfAKeyGoToOnePartition() {
+        tern.succeed("pub keyed --key k --body m --count 3 --json");
+
+        assertThat(tern.out().lines()).last().asString().contains("\"offset\":2");
+    }
+
+    @Test
     void findsMessagesByKeyAndById() {
         tern.succeed("pub found --key k1 --body first --json");
         String id = tern.json().text("id", "");
