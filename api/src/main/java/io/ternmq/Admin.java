@@ -140,8 +140,9 @@ public interface Admin {
     boolean deleteGroup(String name);
 
     /**
-     * Returns a group's lag. The lag counts every message from the first unacknowledged message onwards, including
-     * messages after it that are already acknowledged. For a group that has consumed nothing, the whole topic counts.
+     * Returns a group's lag: the topic's messages that it has not acknowledged. An acknowledgement may take a few
+     * seconds to count. For a group that has consumed nothing, the whole topic counts. A message that has moved to the
+     * group's retry topic no longer counts. Apache RocketMQ counts every message from the committed offset on.
      *
      * @param group the consumer group
      * @param topic the topic
@@ -158,6 +159,30 @@ public interface Admin {
      */
     default Map<String, Lag> lags(String topic) {
         throw unsupported("lags");
+    }
+
+    /**
+     * Lists the ordering keys whose messages wait for one that the group's ordered consumers have not finished.
+     *
+     * @param group the consumer group
+     * @return up to 100 keys, longest backlog first
+     * @throws InvalidRequestException if the group does not exist
+     */
+    default List<BlockedKey> blockedKeys(String group) {
+        throw unsupported("blockedKeys");
+    }
+
+    /**
+     * Acknowledges a message that a group cannot process, so that its ordering key continues. The message stays in its
+     * topic and is not dead-lettered. A handler that is processing it is not interrupted.
+     *
+     * @param group the consumer group
+     * @param partition the message's partition
+     * @param offset that of a delivered, unacknowledged message, or of the group's next message in the partition
+     * @throws InvalidRequestException for any other offset, or if the group or the partition does not exist
+     */
+    default void skip(String group, Partition partition, long offset) {
+        throw unsupported("skip");
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -48,6 +49,10 @@ public interface OffsetAdmin {
     /** Returns the group's leased messages, oldest first. */
     @Requires(Role.APPLICATION)
     List<Given> inFlight(@Name String group, int countMax);
+
+    /** Returns the ordering keys whose messages wait for a delivered one, longest backlog first. */
+    @Requires(Role.APPLICATION)
+    List<BlockedKeyView> blockedKeys(@Name String group, int countMax);
 
     /** Returns what a group has acknowledged in a partition beyond its committed offset. */
     Checkpoint checkpoint(@Name String group, @Name String topic, int partition);
@@ -171,4 +176,22 @@ public interface OffsetAdmin {
             @Nullable Instant until,
             @Nullable String holder,
             @Nullable String broker) {}
+
+    /**
+     * An ordering key, with the message that its later ones wait for.
+     *
+     * @param orderingKey empty for the partition's messages that have none
+     * @param waiting how many later messages the group has found so far
+     */
+    record BlockedKeyView(
+            String orderingKey,
+            @Name String topic,
+            int partition,
+            long offset,
+            int attempts,
+            long waiting,
+            @Nullable String broker) {
+        public static final Comparator<BlockedKeyView> LONGEST_FIRST =
+                Comparator.comparingLong(BlockedKeyView::waiting).reversed();
+    }
 }

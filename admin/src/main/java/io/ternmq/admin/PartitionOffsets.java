@@ -7,8 +7,10 @@ package io.ternmq.admin;
  * @param inFlight messages delivered but not acknowledged
  * @param begin the offset of the oldest retained message
  * @param end the offset that the next message will get
+ * @param lag the retained messages that are not acknowledged
  */
-public record PartitionOffsets(@Name String topic, int partition, long committed, long inFlight, long begin, long end) {
+public record PartitionOffsets(
+        @Name String topic, int partition, long committed, long inFlight, long begin, long end, long lag) {
     public boolean hasCommitted() {
         return committed >= 0;
     }
@@ -16,9 +18,5 @@ public record PartitionOffsets(@Name String topic, int partition, long committed
     /** Returns the offset of the next message to consume, skipping messages deleted by retention. */
     public long next() {
         return Math.max(begin, committed);
-    }
-
-    public long lag() {
-        return Math.max(0, end - next());
     }
 }

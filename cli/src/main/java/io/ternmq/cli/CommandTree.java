@@ -95,6 +95,8 @@ final class CommandTree {
         commands.put("create", () -> new CommandLine(new GroupCreateCommand(context)));
         commands.put("set", () -> new CommandLine(new GroupSetCommand(context)));
         commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
+        commands.put("blocked", () -> new CommandLine(new GroupBlockedCommand(context)));
+        commands.put("skip", () -> new CommandLine(new GroupSkipCommand(context)));
         commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
         commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));
         return family("Lists, creates, changes, describes, resets and deletes consumer groups.", commands, arguments);

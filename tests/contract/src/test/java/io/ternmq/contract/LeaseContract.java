@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Admin;
+import io.ternmq.BlockedKey;
+import io.ternmq.BusyException;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
@@ -11,6 +14,7 @@ import io.ternmq.Lag;
 import io.ternmq.Lease;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
@@ -21,6 +25,7 @@ import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -69,11 +74,69 @@ abstract class LeaseContract extends TopicContract {
 
             await().atMost(patience).until(() -> !handled.isEmpty());
             assertThat(handled).containsExactly("other");
+            await().untilAsserted(() ->
+                    assertThat(mq.admin().lag(group, topic).messages()).isEqualTo(backlog));
+            assertThat(mq.admin().blockedKeys(group))
+                    .containsExactly(new BlockedKey("hot", stuck.message().partition(), 0, 1, backlog - 1));
 
             stuck.ack();
             await().atMost(patience).until(() -> handled.size() >= backlog);
             assertThat(IntStream.range(1, backlog)).allMatch(i -> handled.get(i).equals(Integer.toString(i)));
             await().until(() -> mq.admin().lag(group, topic).equals(Lag.NONE));
+        }
+    }
+
+    @Test
+    void aBlockedKeyIsListedAndContinuesAfterASkip() {
+        for (String body : List.of("poison", "second", "third")) {
+            mq.send(Message.to(topic).orderingGroup("k").body(body));
+        }
+        List<String> handled = new CopyOnWriteArrayList<>();
+        mq.consumer(group)
+                .ordered()
+                .retry(Retry.every(Duration.ofHours(1)))
+                .on(topic, message -> {
+                    handled.add(message.text());
+                    if (message.text().equals("poison")) {
+                        throw new IllegalStateException("for ever");
+                    }
+                })
+                .start();
+        await().until(() -> !handled.isEmpty());
+        Partition partition = mq.admin().topic(topic).orElseThrow().partitions().get(0);
+        await().untilAsserted(() ->
+                assertThat(mq.admin().blockedKeys(group)).containsExactly(new BlockedKey("k", partition, 0, 1, 2)));
+
+        await().ignoreException(BusyException.class)
+                .untilAsserted(() -> mq.admin().skip(group, partition, 0));
+
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> mq.admin().lag(group, topic).equals(Lag.NONE));
+        assertThat(handled).containsExactly("poison", "second", "third");
+        assertThat(mq.admin().blockedKeys(group)).isEmpty();
+    }
+
+    @Test
+    void lagCountsOnlyUnacknowledgedMessages() {
+        for (int i = 0; i < 6; i++) {
+            mq.send(Message.to(topic).body("m" + i));
+        }
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            for (int i = 0; i < 5; i++) {
+                Lease lease = receiver.receive(1, Duration.ofHours(1), LONG).get(0);
+                if (i > 1) {
+                    lease.ack();
+                }
+            }
+            Admin admin = mq.admin();
+            await().untilAsserted(() -> assertThat(Arrays.asList(
+                            admin.lag(group, topic),
+                            admin.lags(topic).get(group),
+                            admin.group(group).orElseThrow().lags().get(topic)))
+                    .doesNotContainNull()
+                    .extracting(Lag::messages)
+                    .containsOnly(3L));
+            assertThat(admin.blockedKeys(group)).as("an unordered group").isEmpty();
         }
     }
 

@@ -42,13 +42,16 @@ public final class Consumption {
             int count = shard.readableQueues(topic);
             for (int queueId = 0; queueId < count; queueId++) {
                 int queueNo = topic.queueNo(queueId);
+                long begin = queues.minOffset(queueNo);
+                long end = queues.maxOffset(queueNo);
                 offsets.add(new PartitionOffsets(
                         topic.name(),
                         queueId,
                         progress.get(group, topic.name(), queueId),
                         progress.inFlight(group, topic.name(), queueId),
-                        queues.minOffset(queueNo),
-                        queues.maxOffset(queueNo)));
+                        begin,
+                        end,
+                        progress.lag(group, topic.name(), queueId, begin, end)));
             }
         }
         return offsets;

@@ -1,13 +1,18 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.OffsetAdmin.BlockedKeyView;
 import io.ternmq.admin.OffsetAdmin.Given;
 import io.ternmq.admin.common.TraceRules;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.Leases;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists a group's in-flight (unacknowledged) messages. Admin threads only. */
 final class InFlight {
@@ -23,6 +28,31 @@ final class InFlight {
         List<LeaseSnapshot> open =
                 shard.execute(outcome -> shard.shard().leases().list(name, countMax, outcome));
         return open.stream().map(this::view).toList();
+    }
+
+    List<BlockedKeyView> blockedKeys(String group, int countMax) {
+        String name = shard.group(group).name();
+        List<Leases.BlockingLease> found =
+                shard.execute(outcome -> shard.shard().leases().listBlocking(name, countMax, outcome));
+        return found.stream().flatMap(each -> Stream.ofNullable(view(each))).toList();
+    }
+
+    /** Returns null if the message has been deleted. */
+    private @Nullable BlockedKeyView view(Leases.BlockingLease blocking) {
+        LeaseSnapshot lease = blocking.lease();
+        return shard.reader()
+                .readOne(
+                        blocking.queueNo(),
+                        lease.offset(),
+                        shard.scratch(),
+                        record -> new BlockedKeyView(
+                                Objects.requireNonNullElse(record.property(PropertyNames.SHARDING_KEY), ""),
+                                lease.topic(),
+                                lease.queueId(),
+                                lease.offset(),
+                                lease.attempts(),
+                                blocking.waitingCount(),
+                                shard.label()));
     }
 
     TraceRules.Progress progress(QueueRef queue, long offset) {

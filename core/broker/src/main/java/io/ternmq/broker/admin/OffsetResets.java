@@ -54,6 +54,13 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     @Override
+    public List<BlockedKeyView> blockedKeys(String group, int countMax) {
+        PageSize.checkCount(countMax);
+        shard.principal().requireRead();
+        return new InFlight(shard).blockedKeys(group, countMax);
+    }
+
+    @Override
     public Checkpoint checkpoint(String group, String topic, int queueId) {
         shard.principal().requireRead();
         ShardAccess.requireQueue(shard.topic(topic), queueId);

@@ -64,6 +64,17 @@ public final class Offsets {
                 callback);
     }
 
+    /** Counts the queue's messages that the group has not acknowledged. */
+    public void lag(Client client, String group, String topic, int queueId, Callback<Long> callback) {
+        client.principal().requireViewGroup(group);
+        Range range = range(client, topic, queueId);
+        client.submit(
+                StateCommands.readProgress(
+                        progress -> progress.lag(group, topic, queueId, range.begin, range.end),
+                        new LoopCallback<>(client, callback)),
+                callback);
+    }
+
     /**
      * Returns whether the queue's first message still exists and is recent. If so, a new group starts at that message
      * regardless of its start setting, as in RocketMQ. The limit to recent messages keeps a late group from receiving

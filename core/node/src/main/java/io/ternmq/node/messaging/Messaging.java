@@ -505,6 +505,11 @@ public final class Messaging {
         }
     }
 
+    /** Counts the partition's messages that the group has not acknowledged. */
+    public void lag(Caller caller, LocalShard shard, String group, String topic, int queueId, Callback<Long> callback) {
+        consume(shard).offsets().lag(shard.client(caller), group, topic, queueId, callback);
+    }
+
     public long firstOffset(Caller caller, LocalShard shard, String topic, int queueId) {
         return consume(shard)
                 .offsets()

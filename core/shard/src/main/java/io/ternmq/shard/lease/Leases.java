@@ -279,6 +279,23 @@ public final class Leases {
                         .toList());
     }
 
+    /** A delivered message for which later ones with its ordering key wait. */
+    public record BlockingLease(LeaseSnapshot lease, int queueNo, long waitingCount) {}
+
+    /** Lists up to {@code countMax} blocking messages of a group across all topics, longest backlog first. */
+    public Command listBlocking(String group, int countMax, Outcome<List<BlockingLease>> outcome) {
+        return StateCommand.read(
+                outcome,
+                d -> topics.ofGroup(group)
+                        .flatMap(topic -> topic.queues().stream())
+                        .flatMap(QueueLeases::blocking)
+                        .limit(LISTED_MAX)
+                        .sorted(Comparator.comparingLong(BlockingLease::waitingCount)
+                                .reversed())
+                        .limit(countMax)
+                        .toList());
+    }
+
     /**
      * A group's progress at one message, at one moment.
      *

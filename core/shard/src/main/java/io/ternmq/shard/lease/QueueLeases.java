@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.partition.ParkedKey;
 import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
@@ -43,6 +44,10 @@ final class QueueLeases implements LeasedQueue {
     /** All leases restored at startup are below this offset, which may be greater than {@code nextOffset}. */
     private long restoredEndOffset;
 
+    /** The next offset when the floor was last committed, and how many messages before it were unacknowledged. */
+    private long committedNextOffset;
+
+    private long committedUnacknowledged;
     private long lastRequestMs;
     private long lastDeliveryMs;
     private boolean changed;
@@ -101,6 +106,17 @@ final class QueueLeases implements LeasedQueue {
                 + (int) open.singles().stream()
                         .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
                         .count();
+    }
+
+    @Override
+    public long acknowledgedFrom(long offset) {
+        return Math.max(0, committedNextOffset - offset - committedUnacknowledged);
+    }
+
+    private void countUnacknowledged() {
+        committedNextOffset = nextOffset;
+        committedUnacknowledged =
+                open.size() + parked.all().stream().mapToLong(ParkedKey::count).sum();
     }
 
     int openCount() {
@@ -180,6 +196,7 @@ final class QueueLeases implements LeasedQueue {
             }
             nextOffset++;
         }
+        countUnacknowledged();
         advanceFloor();
         markDirty();
     }
@@ -500,6 +517,17 @@ final class QueueLeases implements LeasedQueue {
         return ordered;
     }
 
+    Stream<Leases.BlockingLease> blocking() {
+        KeyChains known = chains;
+        return known == null
+                ? Stream.empty()
+                : known.firsts().stream()
+                        .filter(first -> first.attempts() > 0)
+                        .map(first -> new Leases.BlockingLease(
+                                first.view(), queueNo, known.of(first).size() - 1 + parked.count(first.orderingKey())))
+                        .filter(each -> each.waitingCount() > 0);
+    }
+
     ParkedKeys parked() {
         return parked;
     }
@@ -566,6 +594,7 @@ final class QueueLeases implements LeasedQueue {
      */
     LeasesChanged toRecord(long nowMs) {
         changed = false;
+        countUnacknowledged();
         return journal.toRecord(open.all(), nowMs);
     }
 

@@ -7,4 +7,11 @@ public interface LeasedQueue {
 
     /** Returns the number of messages that consumers are processing. */
     int heldCount();
+
+    /**
+     * Returns how many messages were acknowledged out of order, as of the last commit.
+     *
+     * @param offset the committed offset, or the first retained one if that is higher
+     */
+    long acknowledgedFrom(long offset);
 }

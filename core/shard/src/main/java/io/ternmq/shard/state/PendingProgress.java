@@ -99,6 +99,13 @@ public final class PendingProgress {
         return claim == null ? 0 : Math.max(0, claim.pulledOffset() - Math.max(0, get(group, topic, queueId)));
     }
 
+    /** Counts the queue's messages from {@code begin} to {@code end}, exclusive, that the group has not acknowledged. */
+    public long lag(String group, String topic, int queueId, long begin, long end) {
+        long next = Math.max(begin, get(group, topic, queueId));
+        LeasedQueue leases = leased.get(new Key(group, topic, queueId));
+        return Math.max(0, end - next - (leases == null ? 0 : leases.acknowledgedFrom(next)));
+    }
+
     public Set<String> topics(String group) {
         Set<String> topics = new HashSet<>(committed.topics(group));
         pending.keySet().stream().filter(key -> key.group.equals(group)).forEach(key -> topics.add(key.topic));

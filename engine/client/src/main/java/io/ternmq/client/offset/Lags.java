@@ -50,7 +50,7 @@ public final class Lags {
                 ? CompletableFuture.completedFuture(true)
                 : existsAtAnyBroker(group, partitions);
         return exists.thenCompose(found -> Futures.results(IntStream.range(0, found ? partitions.size() : 0)
-                        .mapToObj(i -> lag(partitions.get(i), offsets.get(i)))))
+                        .mapToObj(i -> lag(group, partitions.get(i), offsets.get(i)))))
                 .thenApply(lags -> lags.stream().reduce(Lag.NONE, Lag::plus));
     }
 
@@ -74,12 +74,15 @@ public final class Lags {
                         }));
     }
 
-    private CompletableFuture<Lag> lag(Partition partition, OptionalLong committed) {
+    private CompletableFuture<Lag> lag(String group, Partition partition, OptionalLong committed) {
         return offsetClient.range(partition).thenCompose(range -> {
             long next = range.clamp(committed.orElse(range.begin()));
             return next >= range.end()
                     ? CompletableFuture.completedFuture(Lag.NONE)
-                    : age(partition, next).thenApply(age -> new Lag(range.end() - next, age));
+                    : age(partition, next)
+                            .thenCombine(
+                                    offsetClient.lag(group, partition, range.end() - next),
+                                    (age, count) -> count == 0 ? Lag.NONE : new Lag(count, age));
         });
     }
 

@@ -51,6 +51,19 @@ public final class OffsetClient {
                 }));
     }
 
+    /** Returns the group's unacknowledged messages, or {@code estimate} if the server knows only committed offsets. */
+    CompletableFuture<Long> lag(String group, Partition partition, long estimate) {
+        Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
+                .field("consumerGroup", group)
+                .field("lag", true);
+        return routes.find(partition)
+                .thenCompose(connection -> call.to(connection, response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS -> response.getLong("lag", estimate);
+                    case ResponseCode.QUERY_NOT_FOUND -> estimate;
+                    default -> throw WireErrors.rejected("fetch the lag of " + group + " in " + partition, response);
+                }));
+    }
+
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return Outcomes.ofParts(
                         offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())))

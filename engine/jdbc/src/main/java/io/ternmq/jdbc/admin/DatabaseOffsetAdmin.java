@@ -9,12 +9,16 @@ import io.ternmq.admin.common.ResetPlan;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * resumes from the new offset at its next heartbeat.
  */
 record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
+
+    /** A listing of blocked keys examines no further partition once it has read this many messages. */
+    private static final int KEY_READS_MAX = 20_000;
 
     @Override
     public Reset preview(String group, Target target) {
@@ -115,6 +122,54 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                         .map(pending -> given(lag, pending, context.nowMs())))
                 .limit(countMax)
                 .toList();
+    }
+
+    @Override
+    public List<BlockedKeyView> blockedKeys(String group, int countMax) {
+        PageSize.checkCount(countMax);
+        List<PartitionLag> oldestFirst = lags(group).stream()
+                .flatMap(lag -> lag.partitions().stream())
+                .sorted(Comparator.comparingLong(PartitionLag::waitingMs).reversed())
+                .toList();
+        List<BlockedKeyView> blocked = new ArrayList<>();
+        int readCount = 0;
+        for (PartitionLag lag : oldestFirst) {
+            if (readCount < KEY_READS_MAX
+                    && lag.claim() != null
+                    && lag.claim().progress().isOrdered()) {
+                readCount += lag.pending().size();
+                blocked.addAll(blockedKeys(lag));
+            }
+        }
+        return blocked.stream()
+                .sorted(BlockedKeyView.LONGEST_FIRST)
+                .limit(countMax)
+                .toList();
+    }
+
+    private List<BlockedKeyView> blockedKeys(PartitionLag lag) {
+        LogRange range = lag.range();
+        Function<StoredProgress.Pending, LogRows.Location> location = one -> new LogRows.Location(range, one.offset());
+        Map<LogRows.Location, String> keys = context.rows()
+                .orderingKeys(lag.pending().stream()
+                        .filter(one -> one.offset() >= range.begin())
+                        .map(location)
+                        .toList());
+        Map<Long, Long> parked =
+                lag.position().parked().stream().collect(Collectors.toMap(ParkedKey::key, ParkedKey::count));
+        List<BlockedKeyView> blocked = new ArrayList<>();
+        lag.pending().stream()
+                .filter(one -> keys.containsKey(location.apply(one)))
+                .collect(Collectors.groupingBy(one -> keys.getOrDefault(location.apply(one), "")))
+                .forEach((key, messages) -> {
+                    StoredProgress.Pending first = messages.get(0);
+                    long waiting = messages.size() - 1 + parked.getOrDefault(Unfinished.hash(key), 0L);
+                    if (first.attempts() > 0 && waiting > 0) {
+                        blocked.add(new BlockedKeyView(
+                                key, range.topic(), range.number(), first.offset(), first.attempts(), waiting, null));
+                    }
+                });
+        return blocked;
     }
 
     @Override

@@ -161,6 +161,14 @@ record LogRows(AdminSql sql) {
         }
     }
 
+    /** Returns the ordering key of each message that still exists; empty if it has none. */
+    Map<Location, String> orderingKeys(Collection<Location> locations) {
+        return read(
+                locations,
+                "props",
+                row -> MessageRow.of(0, "", 0, 0, row.getString(3), NO_BODY).orderingGroup());
+    }
+
     /** Evaluates SQL expressions for each message. The row reader gets their values from the third column on. */
     private <T> Map<Location, T> read(Collection<Location> locations, String column, Statements.RowReader<T> reader) {
         Map<List<Long>, T> byKey = new HashMap<>();

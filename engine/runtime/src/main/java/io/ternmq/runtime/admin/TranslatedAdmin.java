@@ -2,6 +2,7 @@ package io.ternmq.runtime.admin;
 
 import io.ternmq.Admin;
 import io.ternmq.Backup;
+import io.ternmq.BlockedKey;
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.DelayedQueue;
 import io.ternmq.GroupDescription;
@@ -34,6 +35,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
@@ -48,6 +50,7 @@ public final class TranslatedAdmin implements Admin {
     private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
 
     private static final int PARTITIONS_MAX = 1_024;
+    private static final int BLOCKED_KEYS_MAX = 100;
 
     private final Engine engine;
     private final Converters converters;
@@ -190,6 +193,26 @@ public final class TranslatedAdmin implements Admin {
         calls.read(admin -> admin.topics().groups(topic))
                 .forEach(group -> lags.put(group.group(), AdminValues.lag(group.lagMessages(), group.lagSeconds())));
         return Collections.unmodifiableMap(lags);
+    }
+
+    @Override
+    public List<BlockedKey> blockedKeys(String group) {
+        return calls.read(admin -> admin.offsets().blockedKeys(group, BLOCKED_KEYS_MAX).stream()
+                .map(key -> {
+                    String broker = Objects.requireNonNullElse(
+                            key.broker(), admin.shards().get(0));
+                    Partition partition = new Partition(key.topic(), broker, key.partition());
+                    return new BlockedKey(key.orderingKey(), partition, key.offset(), key.attempts(), key.waiting());
+                })
+                .toList());
+    }
+
+    @Override
+    public void skip(String group, Partition partition, long offset) {
+        var unused = calls.change(admin -> {
+            admin.shard(partition.broker()).offsets().skip(group, partition.topic(), partition.id(), offset);
+            return true;
+        });
     }
 
     @Override

@@ -26,6 +26,7 @@ export const Group = defineComponent(() => {
     const given = await get(path`groups/${name}/in-flight`, { limit: HELD_MAX }, signal);
     return { items: given.items.filter(({ standing }) => standing === 'held' || standing === 'delayed') }; // the others only wait for redelivery
   }, { every: 3000 });
+  const blocked = useLoaded(() => 0, (signal) => isReader && get(path`groups/${name}/blocked-keys`, { limit: HELD_MAX }, signal), { every: 10000 });
   const history = useLoaded(() => 0, (signal) => isReader && has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
 
   return () => {
@@ -41,7 +42,7 @@ export const Group = defineComponent(() => {
       ]),
       problemBox(group.problem, group.reload),
       h('div', { class: ['split', { stacked: topic?.partitions?.some(({ broker }) => broker) }] }, [
-        h('div', [lagCard(data, topic, topics, history.data), settings(data)]),
+        h('div', [lagCard(data, topic, topics, history.data), blockedKeys(name, blocked), settings(data)]),
         h('div', [
           topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: topic.partitions || [], onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
@@ -53,7 +54,7 @@ export const Group = defineComponent(() => {
             ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
           ], members, { key: (member) => member.clientId + member.address, none: empty(t('No clients connected'), data.lagMessages > 0 ? t('Start a consumer: the group has a lag of {n} message{n:s}.', { n: data.lagMessages }) : null) })),
           held.data && held.data.items.length > 0 && card(t('In flight'), number(held.data.items.length), ...table(t('In flight'), [
-            { title: t('Message'), class: 'keep', cell: (given) => link(topicLabel(given.topic) + ' ' + given.partition + ' : ' + number(given.offset), to(['topics', given.topic], { at: given.partition + '-' + given.offset + (given.broker ? '-' + given.broker : ''), partition: given.partition, broker: given.broker, offset: given.offset })) },
+            { title: t('Message'), class: 'keep', cell: messageLink },
             { title: t('Attempts'), num: true, cell: (given) => number(given.attempts) },
             { title: t('Lease expires'), class: 'keep', cell: (given) => clock(given.until) },
             { title: h('span', { class: 'unseen' }, t('Actions')), cell: (given) => hasRole('operator') && button(t('Skip'), () => skipOne(name, given.topic, given), { isSmall: true, kind: 'quiet' }) },
@@ -67,6 +68,19 @@ export const Group = defineComponent(() => {
     ];
   };
 });
+
+const messageLink = ({ topic, partition, offset, broker }) => link(topicLabel(topic) + ' ' + partition + ' : ' + number(offset),
+  to(['topics', topic], { at: partition + '-' + offset + (broker ? '-' + broker : ''), partition, broker, offset }));
+
+function blockedKeys(group, blocked) {
+  return blocked.data && blocked.data.items.length > 0 && card(t('Blocked keys'), number(blocked.data.items.length), ...table(t('Blocked keys'), [
+    { title: t('Key'), class: 'wrap', cell: (row) => (row.orderingKey ? mono(row.orderingKey) : '–') },
+    { title: t('Message'), class: 'keep', cell: messageLink },
+    { title: t('Attempts'), num: true, cell: (row) => number(row.attempts) },
+    { title: t('Messages waiting'), num: true, cell: (row) => number(row.waiting) },
+    { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => hasRole('operator') && button(t('Skip'), () => skipOne(group, row.topic, row, blocked.reload), { isSmall: true, kind: 'quiet' }) },
+  ], blocked, { key: (row) => row.topic + row.partition + '-' + row.offset + row.broker }));
+}
 
 /** An HTTP consumer uses changing ports, and is listed by its host. */
 const hostOf = (address) => (address || '').replace(/^\[|]?:\d+$/g, '');
@@ -203,7 +217,7 @@ function outcome({ skipped, again }) {
   return skipped > 0 ? t('Skipped {n} message{n:s}', { n: skipped }) : t('{n} message{n:s} will be redelivered', { n: again });
 }
 
-function skipOne(group, topic, row) {
+function skipOne(group, topic, row, reload) {
   ask({
     title: t('Skip one message in partition {partition}?', row),
     text: t('{group} will skip the message at offset {offset} of {topic}. The message stays in the topic until the retention period ends.', { group, topic, offset: row.offset }),
@@ -212,6 +226,7 @@ function skipOne(group, topic, row) {
     async submit() {
       await post(path`groups/${group}/skip`, { topic, partition: row.partition, offset: row.offset }, { broker: row.broker });
       say(t('Skipped {n} message{n:s}', { n: 1 }));
+      reload?.();
     },
   });
 }

@@ -342,6 +342,8 @@ export default {
   'In flight': '处理中',
   'Attempts': '尝试次数',
   'Lease expires': '租约到期',
+  'Blocked keys': '被阻塞的 Key',
+  'Messages waiting': '等待的消息',
   'Skip': '跳过',
   'Lanes': '泳道',
   'Lane': '泳道',

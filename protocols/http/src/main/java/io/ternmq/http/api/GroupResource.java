@@ -125,6 +125,12 @@ public final class GroupResource {
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .returnsList(OffsetAdmin.Given.class, GroupResource::inFlight),
+                Operation.get(
+                                GROUP + "/blocked-keys",
+                                "Lists the ordering keys whose messages wait for an unfinished one, longest backlog first.")
+                        .with(HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .returnsList(OffsetAdmin.BlockedKeyView.class, GroupResource::blockedKeys),
                 Operation.post(
                                 GROUP + "/skip",
                                 "Permanently skips a message that the group cannot process: one in flight, or the next "
@@ -146,6 +152,10 @@ public final class GroupResource {
 
     private static List<OffsetAdmin.Given> inFlight(HttpCall call, AdminAreas admin) {
         return admin.offsets().inFlight(call.path("group"), call.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT));
+    }
+
+    private static List<OffsetAdmin.BlockedKeyView> blockedKeys(HttpCall call, AdminAreas admin) {
+        return admin.offsets().blockedKeys(call.path("group"), call.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT));
     }
 
     private static void put(HttpCall call) {

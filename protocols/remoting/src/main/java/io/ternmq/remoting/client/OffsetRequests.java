@@ -40,6 +40,17 @@ public final class OffsetRequests {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
+        if (request.getBoolean("lag", false)) {
+            exchange.messaging()
+                    .lag(
+                            exchange.connection(),
+                            exchange.shard(),
+                            group,
+                            topic,
+                            queueId,
+                            exchange.then(lag -> exchange.succeed("lag", lag)));
+            return;
+        }
         boolean startsAtZero = request.getBoolean("setZeroIfNotFound", true);
         Consumer<Long> callback = offset -> {
             if (offset != Messaging.NONE) {

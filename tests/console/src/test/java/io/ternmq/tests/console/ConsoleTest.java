@@ -201,6 +201,26 @@ class ConsoleTest {
     }
 
     @Test
+    void aBlockedKeyIsListedAndItsMessageSkipped() {
+        shop.mq().send(Message.to("accounts").orderingGroup("account-7").body("poison"));
+        shop.mq().send(Message.to("accounts").orderingGroup("account-7").body("next"));
+        Duration lease = Duration.ofMinutes(5);
+        try (var receiver = shop.mq().receiver("ledger", "accounts").ordered().open()) {
+            assertThat(receiver.receive(1, lease)).hasSize(1);
+            page.go(console.page("groups/ledger"));
+            page.sees("Blocked keys");
+            page.sees("account-7");
+            page.click("Skip");
+            page.click("Skip 1 message");
+            page.sees("Skipped 1 message");
+            assertThat(receiver.receive(1, lease).get(0).message().text()).isEqualTo("next");
+            page.leave();
+        }
+        shop.mq().admin().deleteGroup("ledger");
+        shop.mq().admin().deleteTopic("accounts");
+    }
+
+    @Test
     void aDeadLetterIsMendedAndSentAgain() throws InterruptedException {
         BlockingQueue<String> mails = new LinkedBlockingQueue<>();
         shop.mq().consumer("watcher").on("mail", mail -> mails.add(mail.text())).start();

@@ -183,6 +183,30 @@ class AdminCommandsTest {
     }
 
     @Test
+    void aBlockedKeyIsListedAndItsMessageSkipped() {
+        start();
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.send(Message.to("orders").orderingGroup("customer-7").body("poison"));
+            mq.send(Message.to("orders").orderingGroup("customer-7").body("next"));
+            Duration lease = Duration.ofMinutes(5);
+            var receiver = mq.receiver("billing", "orders").ordered().open();
+            var partition = receiver.receive(1, lease).get(0).message().partition();
+
+            tern.succeed("group blocked billing");
+            assertThat(tern.out())
+                    .containsPattern("customer-7 +orders +" + partition.broker() + " +" + partition.id() + " +0 +1 +1");
+            String skip =
+                    "group skip billing --topic orders --broker " + partition.broker() + " --queue " + partition.id();
+            tern.fail(skip + " --offset 7");
+            tern.succeed(skip + " --offset 0");
+
+            assertThat(receiver.receive(1, lease).get(0).message().text()).isEqualTo("next");
+            tern.succeed("group blocked billing --json");
+            assertThat(tern.out()).isEqualTo("[]\n");
+        }
+    }
+
+    @Test
     void aCompressedDeadLetterIsRedrivenWhole() {
         start();
         String body = "large ".repeat(10_000);

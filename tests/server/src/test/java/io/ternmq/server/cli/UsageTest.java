@@ -28,6 +28,8 @@ class UsageTest {
                 "group list",
                 "group describe",
                 "group reset",
+                "group blocked",
+                "group skip",
                 "dlq list",
                 "dlq show",
                 "dlq redrive",

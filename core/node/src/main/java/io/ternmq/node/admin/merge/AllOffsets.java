@@ -40,6 +40,14 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     }
 
     @Override
+    public List<BlockedKeyView> blockedKeys(String group, int countMax) {
+        return calls.items(admin -> admin.offsets().blockedKeys(group, countMax))
+                .sorted(BlockedKeyView.LONGEST_FIRST)
+                .limit(countMax)
+                .toList();
+    }
+
+    @Override
     public Checkpoint checkpoint(String group, String topic, int partition) {
         throw calls.shardRequired();
     }
