@@ -31,14 +31,15 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Runs the commands of docs/cluster.md as they are written, with free ports and a temporary directory. Nodes are numbered from 1 by their
+ * Runs the commands of the manual as they are written, with free ports and a temporary directory. Nodes are numbered from 1 by their
  * documented ports, 10911 to 13911. Remembers every acknowledged message.
  */
 final class DocumentedCluster implements AutoCloseable {
     /** Above 0, nodes are processes and procedures are repeated so often; set by {@code bench/soak --cluster}. */
     static final int SOAK_ROUNDS = Integer.getInteger("ternmq.cluster.rounds", 0);
 
-    private static final Path DOCS = Path.of("..", "..", "docs", "cluster.md");
+    private static final Path DOCS = Path.of("..", "..", "docs");
+    private static final List<String> PAGES = List.of("cluster.md", "scaling.md", "nodes.md", "cluster-tls.md");
     private static final Pattern PORT = Pattern.compile("\\b1([0-3])911\\b");
     private static final Pattern BODY = Pattern.compile("order-\\d+-end");
 
@@ -62,7 +63,10 @@ final class DocumentedCluster implements AutoCloseable {
 
     /** @return the lines of the first command block after this text */
     static List<String> documented(String text) throws IOException {
-        String docs = Files.readString(DOCS) + Files.readString(DOCS.resolveSibling("cluster-tls.md"));
+        var docs = new StringBuilder();
+        for (String page : PAGES) {
+            docs.append(Files.readString(DOCS.resolve(page)));
+        }
         assertThat(docs).contains(text);
         int begin = docs.indexOf("```bash\n", docs.indexOf(text)) + "```bash\n".length();
         return docs.substring(begin, docs.indexOf("```", begin)).lines().toList();
