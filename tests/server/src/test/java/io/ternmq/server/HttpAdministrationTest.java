@@ -116,7 +116,8 @@ class HttpAdministrationTest {
             assertThat(held.get("holder").asText()).startsWith("127.0.0.1:");
             assertThat(items(ask(fixture, "GET", "/api/v1/groups/billing/in-flight", "")))
                     .hasSize(1);
-            String skip = "{\"topic\": \"orders\", \"partition\": 0, \"offset\": 0}";
+            int partition = new ObjectMapper().readTree(sent).get("partition").asInt();
+            String skip = "{\"topic\": \"orders\", \"partition\": " + partition + ", \"offset\": 0}";
             assertThat(ask(fixture, "POST", "/api/v1/groups/billing/skip", skip).statusCode())
                     .isEqualTo(204);
             assertThat(json(ask(fixture, "GET", trace, ""))
