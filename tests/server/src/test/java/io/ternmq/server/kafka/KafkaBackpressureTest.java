@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class KafkaBackpressureTest {
     private static final int VERSION = 9;
-    private static final int BATCHES = 40;
+    private static final int BATCHES = 20;
     private static final String SMALL_BUDGET = "memory.budget-size=16MiB";
 
     @TempDir
@@ -32,7 +32,7 @@ class KafkaBackpressureTest {
 
     /** Large and small batches alternate, so that one would still fit after the one before it did not. */
     private static int recordCount(int batch) {
-        return batch % 2 == 0 ? 5_000 : 1;
+        return batch % 2 == 0 ? 12_000 : 1;
     }
 
     private static byte[] requests(int acks) throws IOException {
