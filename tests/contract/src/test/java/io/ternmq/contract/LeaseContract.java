@@ -79,9 +79,15 @@ abstract class LeaseContract extends TopicContract {
             assertThat(mq.admin().blockedKeys(group))
                     .containsExactly(new BlockedKey("hot", stuck.message().partition(), 0, 1, backlog - 1));
 
+            mq.admin().putTopic(topic, 7);
+            assertThat(producer.send(Message.to(topic).orderingGroup("hot").body(Integer.toString(backlog)))
+                            .partition())
+                    .as("the key has moved, and must wait for its parked messages")
+                    .isNotEqualTo(stuck.message().partition());
             stuck.ack();
-            await().atMost(patience).until(() -> handled.size() >= backlog);
-            assertThat(IntStream.range(1, backlog)).allMatch(i -> handled.get(i).equals(Integer.toString(i)));
+            await().atMost(patience).until(() -> handled.size() > backlog);
+            assertThat(IntStream.rangeClosed(1, backlog))
+                    .allMatch(i -> handled.get(i).equals(Integer.toString(i)));
             await().until(() -> mq.admin().lag(group, topic).equals(Lag.NONE));
         }
     }
