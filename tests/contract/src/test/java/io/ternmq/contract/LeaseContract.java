@@ -120,6 +120,9 @@ abstract class LeaseContract extends TopicContract {
                 .until(() -> mq.admin().lag(group, topic).equals(Lag.NONE));
         assertThat(handled).containsExactly("poison", "second", "third");
         assertThat(mq.admin().blockedKeys(group)).isEmpty();
+        assertThatThrownBy(() -> mq.admin().skip(group, partition, 3))
+                .as("a message that is not sent yet")
+                .isInstanceOf(InvalidRequestException.class);
     }
 
     @Test

@@ -176,6 +176,10 @@ public final class OffsetResets implements OffsetAdmin {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
+        if (offset >= shard.queues().maxOffset(topic.queueNo(queueId))) {
+            throw AdminErrors.illegal(
+                    "offset: " + offset + " is the partition's end (expected: that of a stored message)");
+        }
         if (before.isDelivered()) {
             return; // acknowledged but not yet committed; a reset would redeliver the later messages
         }
