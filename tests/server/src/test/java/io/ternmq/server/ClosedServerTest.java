@@ -60,6 +60,7 @@ class ClosedServerTest {
             "UNREGISTER_CLIENT",
             "GET_ROUTEINFO_BY_TOPIC",
             "GET_BROKER_CLUSTER_INFO",
+            "GET_BROKER_RUNTIME_INFO", // only the health, without statistics
             "GET_SYSTEM_TOPIC_LIST_FROM_NS",
             "GET_UNIT_TOPIC_LIST",
             "GET_HAS_UNIT_SUB_TOPIC_LIST",
