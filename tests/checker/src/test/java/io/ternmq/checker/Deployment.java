@@ -10,12 +10,10 @@ import io.ternmq.checker.testbed.ServerTarget.Layout;
 import io.ternmq.checker.testbed.Target;
 import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
-import io.ternmq.checker.workload.Protocol;
+import io.ternmq.checker.workload.Workload;
 import io.ternmq.jdbc.server.DatabaseKind;
-import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 
 /** The targets that a run can name. */
 enum Deployment {
@@ -48,8 +46,10 @@ enum Deployment {
                     // They wait for a minute, and can truncate the binary log that a standby needs.
                     case FULL_DISK -> this != MYSQL && this != MARIADB;
                     case SPLIT_LEADERS -> this != CLUSTER;
-                    // Its own steps add nodes and shards, and the released version rejects the setting node.zone.
+                    // Its own steps add nodes and shards, and take the first round.
                     case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
+                    // They need every node to store every shard.
+                    case CORRUPTION_DURING_RESIZE, NEW_SHARD_HANDOVER -> this == CLUSTER || this == SHARDS;
                     default -> true;
                 };
     }
@@ -58,11 +58,14 @@ enum Deployment {
         return setup == Setup.DATABASE ? Optional.of(DatabaseKind.valueOf(name())) : Optional.empty();
     }
 
-    Set<Protocol> protocols() {
-        return switch (setup) {
-            case CLUSTER, SERVER -> EnumSet.allOf(Protocol.class);
-            case FILE -> EnumSet.of(Protocol.JAVA);
-            case DATABASE, BACKUPS -> EnumSet.of(Protocol.JAVA, Protocol.HTTP);
+    boolean serves(Workload workload) {
+        boolean hasAllProtocols = setup == Setup.CLUSTER || setup == Setup.SERVER;
+        return switch (workload) {
+            case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, USERS -> hasAllProtocols;
+            case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
+            case HTTP -> setup != Setup.FILE;
+            case OUTBOX -> setup == Setup.DATABASE;
+            default -> true;
         };
     }
 
@@ -70,7 +73,13 @@ enum Deployment {
      * @param first the version that stores the messages at first
      * @param current the version under test
      */
-    Target create(Testbed testbed, Applications applications, Version first, Version current, Random random) {
+    Target create(
+            Testbed testbed,
+            Applications applications,
+            ServerTarget.Needs needs,
+            Version first,
+            Version current,
+            Random random) {
         if (setup == Setup.FILE) {
             return new FileTarget(applications, first);
         }
@@ -85,6 +94,7 @@ enum Deployment {
             case BACKUPS -> random.nextInt(4) == 0 ? new Layout(3, 1, 0) : new Layout(1, 1 + random.nextInt(2), 0);
             default -> new Layout(1, 1 + random.nextInt(2), 0);
         };
-        return new ServerTarget(testbed, applications, layout, first, current, random);
+
+        return new ServerTarget(testbed, applications, layout, needs, first, current, random);
     }
 }

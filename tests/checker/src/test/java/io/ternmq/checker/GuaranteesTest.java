@@ -3,9 +3,11 @@ package io.ternmq.checker;
 import static io.ternmq.checker.fault.Fault.ADD_SHARD;
 import static io.ternmq.checker.fault.Fault.ASYNCHRONOUS_FAILOVER;
 import static io.ternmq.checker.fault.Fault.BACKUP;
+import static io.ternmq.checker.fault.Fault.BURST;
 import static io.ternmq.checker.fault.Fault.CLIENT_KILL;
 import static io.ternmq.checker.fault.Fault.CLIENT_PAUSE;
 import static io.ternmq.checker.fault.Fault.CLOCK_JUMP;
+import static io.ternmq.checker.fault.Fault.CORRUPTION_DURING_RESIZE;
 import static io.ternmq.checker.fault.Fault.CRASH_POINT;
 import static io.ternmq.checker.fault.Fault.DEADLOCKS;
 import static io.ternmq.checker.fault.Fault.FULL_DISK;
@@ -17,6 +19,7 @@ import static io.ternmq.checker.fault.Fault.LEADER_TRANSFER;
 import static io.ternmq.checker.fault.Fault.LOCKOUT;
 import static io.ternmq.checker.fault.Fault.LOG_CORRUPTION;
 import static io.ternmq.checker.fault.Fault.LOST_DISKS;
+import static io.ternmq.checker.fault.Fault.NEW_SHARD_HANDOVER;
 import static io.ternmq.checker.fault.Fault.ONE_WAY_PARTITION;
 import static io.ternmq.checker.fault.Fault.PACKET_LOSS;
 import static io.ternmq.checker.fault.Fault.PARTIAL_PARTITION;
@@ -37,11 +40,13 @@ import static io.ternmq.checker.fault.Fault.STALLED_VOTER;
 import static io.ternmq.checker.fault.Fault.SWITCHOVER;
 import static io.ternmq.checker.fault.Fault.TOPIC_RECOVERY;
 import static io.ternmq.checker.fault.Fault.UPGRADE;
+import static io.ternmq.checker.fault.Fault.WITHHELD_RESPONSES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.rule.Rule;
+import io.ternmq.checker.workload.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +60,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Short runs with fixed seeds. Together they cover every target and every fault, except the steps of growth. */
+/** Short runs with fixed seeds. Together they cover every target, workload and fault, except the steps of growth. */
 class GuaranteesTest {
     private static final Path RUNS = Path.of("target", "runs");
     private static final String PROCESSORS = "processors";
@@ -65,6 +70,16 @@ class GuaranteesTest {
         return List.of(
                 once(
                         Deployment.CLUSTER,
+                        List.of(
+                                Workload.KAFKA,
+                                Workload.GRPC,
+                                Workload.HTTP,
+                                Workload.ORDERED,
+                                Workload.DEDUPLICATION,
+                                Workload.DELAYS,
+                                Workload.BULK,
+                                Workload.PURGES,
+                                Workload.SCHEDULES),
                         UPGRADE,
                         LEADER_TRANSFER,
                         STALLED_VOTER,
@@ -74,30 +89,145 @@ class GuaranteesTest {
                         RAFT_LOG_CORRUPTION),
                 once(
                         Deployment.SHARDS,
+                        List.of(
+                                Workload.KAFKA,
+                                Workload.MQTT,
+                                Workload.HTTP,
+                                Workload.ORDERED,
+                                Workload.DEDUPLICATION,
+                                Workload.DELETIONS,
+                                Workload.GROUP_SETTINGS,
+                                Workload.PARTITION_COUNTS,
+                                Workload.SHARE_GROUPS),
                         PARTIAL_PARTITION,
                         SPLIT_LEADERS,
                         STALLED_DISK,
                         POWER_LOSS,
                         CLOCK_JUMP,
                         INTERRUPTED_REPAIR),
-                once(Deployment.SPREAD, RESIZE, REPLACEMENT, ONE_WAY_PARTITION, FULL_PARTITION));
+                once(
+                        Deployment.SPREAD,
+                        List.of(
+                                Workload.REMOTING,
+                                Workload.TRANSACTIONS,
+                                Workload.RETRIES,
+                                Workload.RECEIVERS,
+                                Workload.BATCH_HANDLERS),
+                        RESIZE,
+                        REPLACEMENT,
+                        ONE_WAY_PARTITION,
+                        FULL_PARTITION),
+                once(
+                        Deployment.CLUSTER,
+                        List.of(Workload.KAFKA, Workload.ORDERED),
+                        CORRUPTION_DURING_RESIZE,
+                        NEW_SHARD_HANDOVER,
+                        WITHHELD_RESPONSES));
     }
 
     /** Scenarios that occupy one processor, and so run two at a time. */
     static List<Scenario> others() {
         return List.of(
-                once(Deployment.MYSQL, ASYNCHRONOUS_FAILOVER, LOCKOUT, DEADLOCKS),
-                once(Deployment.SERVER, RESTORE, INDEX_CORRUPTION, FULL_DISK, CLIENT_KILL, RESTART, ADD_SHARD),
-                once(Deployment.BACKUPS, BACKUP, POINT_IN_TIME_RESTORE, TOPIC_RECOVERY, LOST_DISKS, CLOCK_JUMP),
-                once(Deployment.POSTGRESQL, ASYNCHRONOUS_FAILOVER, READ_ONLY, CLIENT_PAUSE, PACKET_LOSS),
-                once(Deployment.MARIADB, SWITCHOVER, KILL, DEADLOCKS),
-                once(Deployment.FILE, CRASH_POINT, SLOW_DISK, POWER_LOSS));
+                once(
+                        Deployment.MYSQL,
+                        List.of(
+                                Workload.OUTBOX,
+                                Workload.HTTP,
+                                Workload.ORDERED,
+                                Workload.DELAYS,
+                                Workload.CANCELLATIONS,
+                                Workload.DEDUPLICATION,
+                                Workload.BULK,
+                                Workload.BROADCAST,
+                                Workload.SCHEDULES),
+                        ASYNCHRONOUS_FAILOVER,
+                        LOCKOUT,
+                        DEADLOCKS),
+                once(
+                        Deployment.SERVER,
+                        List.of(
+                                Workload.REMOTING,
+                                Workload.GRPC,
+                                Workload.MQTT,
+                                Workload.ORDERED,
+                                Workload.TRANSACTIONS,
+                                Workload.RETRIES,
+                                Workload.DELETIONS,
+                                Workload.FILTERS,
+                                Workload.LANES,
+                                Workload.USERS,
+                                Workload.LIBRDKAFKA),
+                        RESTORE,
+                        INDEX_CORRUPTION,
+                        FULL_DISK,
+                        CLIENT_KILL,
+                        RESTART,
+                        ADD_SHARD,
+                        BURST),
+                once(
+                        Deployment.BACKUPS,
+                        List.of(
+                                Workload.HTTP,
+                                Workload.PURGES,
+                                Workload.DELETIONS,
+                                Workload.DELAYS,
+                                Workload.BULK,
+                                Workload.RETENTION,
+                                Workload.BROADCAST),
+                        BACKUP,
+                        POINT_IN_TIME_RESTORE,
+                        TOPIC_RECOVERY,
+                        LOST_DISKS,
+                        CLOCK_JUMP),
+                once(
+                        Deployment.POSTGRESQL,
+                        List.of(
+                                Workload.OUTBOX,
+                                Workload.HTTP,
+                                Workload.BATCH_HANDLERS,
+                                Workload.RETRIES,
+                                Workload.TRANSACTIONS,
+                                Workload.PARTITION_COUNTS,
+                                Workload.RECEIVERS,
+                                Workload.FILTERS),
+                        ASYNCHRONOUS_FAILOVER,
+                        READ_ONLY,
+                        CLIENT_PAUSE,
+                        PACKET_LOSS),
+                once(
+                        Deployment.MARIADB,
+                        List.of(
+                                Workload.OUTBOX,
+                                Workload.ORDERED,
+                                Workload.PRIORITIES,
+                                Workload.PURGES,
+                                Workload.DELETIONS,
+                                Workload.GROUP_SETTINGS,
+                                Workload.RETENTION,
+                                Workload.LANES),
+                        SWITCHOVER,
+                        KILL,
+                        DEADLOCKS),
+                once(
+                        Deployment.FILE,
+                        List.of(
+                                Workload.COMPACTION,
+                                Workload.RETENTION,
+                                Workload.ORDERED,
+                                Workload.DELAYS,
+                                Workload.CANCELLATIONS,
+                                Workload.TRANSACTIONS,
+                                Workload.PRIORITIES,
+                                Workload.SCHEDULES),
+                        CRASH_POINT,
+                        SLOW_DISK,
+                        POWER_LOSS));
     }
 
     /** Returns the shortest run in which all the faults occur. */
-    private static Scenario once(Deployment target, Fault... faults) {
+    private static Scenario once(Deployment target, List<Workload> workloads, Fault... faults) {
         return IntStream.rangeClosed(1, faults.length)
-                .mapToObj(rounds -> new Scenario(target, 1, rounds, List.of(faults)))
+                .mapToObj(rounds -> new Scenario(target, 1, rounds, List.of(faults), workloads))
                 .filter(scenario -> scenario.schedule().faults().toList().containsAll(List.of(faults)))
                 .findFirst()
                 .orElseThrow();
@@ -105,13 +235,15 @@ class GuaranteesTest {
 
     /** Five nodes need more time and processors than a build has, so only {@code bench/check} runs this. */
     private static Scenario growth() {
-        return new Scenario(Deployment.GROWTH, 1, 1, List.of());
+        return new Scenario(Deployment.GROWTH, 1, 1, List.of(), List.of());
     }
 
     @Test
-    void theScenariosCoverEveryTargetAndFault() {
+    void theScenariosCoverEveryTargetWorkloadAndFault() {
         List<Scenario> all = new ArrayList<>(clusters());
         all.addAll(others());
+        assertThat(all.stream().flatMap(scenario -> scenario.workloads().stream()))
+                .contains(Workload.values());
         all.add(growth());
 
         assertThat(all).extracting(Scenario::target).contains(Deployment.values());

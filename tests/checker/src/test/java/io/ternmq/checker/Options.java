@@ -1,6 +1,7 @@
 package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Fault;
+import io.ternmq.checker.workload.Workload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,16 @@ import java.util.stream.Stream;
 
 /** The options of {@code bench/check}. */
 final class Options {
-    private static final List<String> NAMES =
-            List.of("--target", "--seed", "--seeds", "--rounds", "--faults", "--load", "--minutes", "--parallel");
+    private static final List<String> NAMES = List.of(
+            "--target",
+            "--seed",
+            "--seeds",
+            "--rounds",
+            "--faults",
+            "--workloads",
+            "--load",
+            "--minutes",
+            "--parallel");
 
     private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,8})-([1-9]\\d{0,8})");
 
@@ -69,11 +78,17 @@ final class Options {
 
     Scenario scenario(Deployment target, long seed) {
         long rounds = number("--rounds").orElse(target == Deployment.GROWTH ? 1L : 8L);
+        List<Workload> workloads = constants("--workloads", Workload.values());
+        if (Workload.conflict(workloads)) {
+            throw new IllegalArgumentException("--workloads: " + Scenario.text(workloads)
+                    + " (expected: compaction without " + Scenario.text(Workload.EXCLUDED_BY_COMPACTION) + ")");
+        }
         return new Scenario(
                 target,
                 seed,
                 (int) rounds,
                 constants("--faults", Fault.values()),
+                workloads,
                 number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD));
     }
 

@@ -34,6 +34,17 @@ final class Report {
                 + ", " + history.all(Type.DELIVER).size() + " deliveries, "
                 + (Time.nowMicros() - originMicros) / Time.SECOND_MICROS + " s, broken rules " + violations.keySet());
         System.out.println("To repeat it: bench/check " + scenario);
+        System.out.println("Workloads: " + Scenario.text(scenario.workloads()));
+        System.out.println("Acknowledged sends and stored messages: "
+                + history.stream(Type.CREATE_TOPIC)
+                        .map(Operation::topic)
+                        .distinct()
+                        .flatMap(topic -> history.finalRead(topic).stream())
+                        .map(read -> read.topic() + " "
+                                + history.ofTopic(Type.SEND, read.topic()).stream()
+                                        .filter(Operation::isOk)
+                                        .count() + "/" + history.results(read).size())
+                        .toList());
         System.out.println("Faults, in seconds since " + origin + " UTC:");
         history.stream(Type.FAULT, Type.RECOVERY, Type.LOST_COMMITS, Type.RESTORE, Type.EXIT)
                 .sorted(Comparator.comparingLong(Operation::startMicros))

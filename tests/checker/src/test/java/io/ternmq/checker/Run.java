@@ -1,6 +1,5 @@
 package io.ternmq.checker;
 
-import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Injection;
 import io.ternmq.checker.fault.Schedule;
 import io.ternmq.checker.history.History;
@@ -56,8 +55,14 @@ final class Run {
         testbed = new Testbed(scratch, output, recorder);
         Version first = scenario.upgrades() ? Sandbox.released().orElseThrow() : current;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
-        target =
-                scenario.target().create(testbed, new Applications(testbed, this::application), first, current, random);
+        target = scenario.target()
+                .create(
+                        testbed,
+                        new Applications(testbed, this::application),
+                        scenario.needs(),
+                        first,
+                        current,
+                        random);
     }
 
     /** The arguments are a scratch directory, the output directory, and the scenario. */
@@ -90,25 +95,19 @@ final class Run {
 
     private List<String> application(int number, String address, List<String> hosts) {
         var settings = new Application.Settings(
-                number,
-                output,
-                scenario.seed(),
-                address,
-                hosts,
-                scenario.target().protocols(),
-                scenario.loadPercent());
+                number, output, scenario.seed(), address, hosts, scenario.workloads(), scenario.loadPercent());
         List<String> words = new ArrayList<>(List.of(Application.class.getName()));
         words.addAll(settings.arguments());
         return words;
     }
 
     private Map<Rule, List<Violation>> play() {
+        if (!scenario.upgrades()) {
+            Phase.UPGRADED.begin(output);
+        }
         target.start();
         awaitWorkloads();
         for (Schedule.Round round : scenario.schedule().rounds()) {
-            if (round.entries().stream().noneMatch(entry -> entry.fault() == Fault.UPGRADE)) {
-                Phase.UPGRADED.begin(output);
-            }
             inject(round);
             Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
             if (round.awaitsRecovery()) {
@@ -120,6 +119,7 @@ final class Run {
                 Time.letPass(round.pause());
                 recovery.complete(Outcome.UNKNOWN);
             }
+            Phase.UPGRADED.begin(output);
             Map<Rule, List<Violation>> violations = Rule.checkSafety(reader.read());
             if (!violations.isEmpty()) {
                 return violations;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Sandbox {
     private static final List<String> PROGRAMS =
-            List.of("unshare", "setpriv", "ip", "nft", "gcc", "mkfs.ext4", "xfs_io", "openssl", "faketime");
+            List.of("unshare", "setpriv", "ip", "nft", "gcc", "mkfs.ext4", "xfs_io", "openssl", "faketime", "kcat");
     private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(4);
 
     private static boolean isPrepared;

@@ -2,8 +2,13 @@ package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Schedule;
+import io.ternmq.checker.testbed.ServerTarget;
+import io.ternmq.checker.workload.Workload;
+import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,14 +17,21 @@ import java.util.stream.Stream;
  *
  * @param rounds for the target {@code growth}, only those between its steps
  * @param faults those to draw from; empty for all that apply, with an upgrade in every fourth seed
+ * @param named the workloads; empty for the half that the seed draws
  * @param loadPercent scales the rate of every workload
  */
-record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, int loadPercent) {
+record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named, int loadPercent) {
 
     static final int FULL_LOAD = 100;
 
-    Scenario(Deployment target, long seed, int rounds, List<Fault> faults) {
-        this(target, seed, rounds, faults, FULL_LOAD);
+    Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named) {
+        this(target, seed, rounds, faults, named, FULL_LOAD);
+    }
+
+    Set<Workload> workloads() {
+        Set<Workload> served = named.isEmpty() ? EnumSet.allOf(Workload.class) : EnumSet.copyOf(named);
+        served.removeIf(workload -> !target.serves(workload));
+        return named.isEmpty() ? Workload.draw(seed, served) : served;
     }
 
     Schedule schedule() {
@@ -30,6 +42,13 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, in
         return target == Deployment.GROWTH
                 ? Schedule.ofGrowth(seed, survivable, rounds)
                 : Schedule.draw(seed, survivable, rounds);
+    }
+
+    ServerTarget.Needs needs() {
+        return new ServerTarget.Needs(
+                workloads().contains(Workload.USERS),
+                workloads().contains(Workload.COMPACTION),
+                schedule().faults().anyMatch(Fault.BURST::equals));
     }
 
     boolean upgrades() {
@@ -45,9 +64,12 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, in
     public String toString() {
         return "--target " + text(target) + " --seed " + seed + " --rounds " + rounds
                 + (loadPercent == FULL_LOAD ? "" : " --load " + loadPercent)
-                + (faults.isEmpty()
-                        ? ""
-                        : faults.stream().map(Scenario::text).collect(Collectors.joining(",", " --faults ", "")));
+                + (faults.isEmpty() ? "" : " --faults " + text(faults))
+                + (named.isEmpty() ? "" : " --workloads " + text(named));
+    }
+
+    static String text(Collection<? extends Enum<?>> constants) {
+        return constants.stream().map(Scenario::text).collect(Collectors.joining(","));
     }
 
     static String text(Enum<?> constant) {

@@ -1,12 +1,25 @@
 package io.ternmq.checker.client;
 
+import io.ternmq.checker.history.Field;
+import io.ternmq.checker.history.Payload;
 import java.util.List;
 import java.util.Map;
 
 /** A client that can also administer topics and groups. */
 public interface AdminClient extends Client {
     /** A message in a topic. */
-    record Stored(String body, String partition, long offset, long storedAtMs) {}
+    record Stored(String body, String partition, long offset, long storedAtMs, Map<Field, String> fields) {
+        /** A tombstone has no body, so its sender sets the message id. */
+        public String id() {
+            return body.isEmpty()
+                    ? fields.getOrDefault(Field.ID, "")
+                    : Payload.of(body).id();
+        }
+
+        public boolean isScheduled() {
+            return !fields.getOrDefault(Field.SCHEDULED_FOR, "").isEmpty();
+        }
+    }
 
     int PARTITIONS = 2;
 

@@ -1,5 +1,6 @@
 package io.ternmq.checker.client;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -11,25 +12,13 @@ public interface Client {
     /** The optional abilities of a client. */
     enum Feature {
         BATCHES,
+        FILTERS,
         CANCELLATION,
         TRANSACTIONS,
         MESSAGE_IDS,
         /** The client's own retries never store a message twice. */
         IDEMPOTENCE,
         RETRIES
-    }
-
-    /**
-     * A message to send.
-     *
-     * @param id null to let the client choose
-     * @param orderingKey empty for none
-     * @param priority only the Java client sends it
-     */
-    record Outgoing(String topic, String id, String body, String orderingKey, Duration delay, int priority) {
-        public Outgoing(String topic, String id, String body, String orderingKey, Duration delay) {
-            this(topic, id, body, orderingKey, delay, 0);
-        }
     }
 
     /**
@@ -58,6 +47,9 @@ public interface Client {
     }
 
     Set<Feature> features();
+
+    /** Returns the fields that it sends. */
+    Set<Field> fields();
 
     /** Returns what the exception says about the effect of the operation, according to the manual. */
     Outcome outcomeOf(Throwable failure);

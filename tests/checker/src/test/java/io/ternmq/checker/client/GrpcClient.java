@@ -2,6 +2,7 @@ package io.ternmq.checker.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.io.IOException;
@@ -9,11 +10,13 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.Message;
@@ -33,13 +36,15 @@ public final class GrpcClient implements Client {
     private final Transactions transactions;
     private final Producer producer;
 
-    public GrpcClient(List<String> hosts, List<String> topics, Transactions transactions)
+    public GrpcClient(List<String> hosts, Optional<Login> login, List<String> topics, Transactions transactions)
             throws ClientException, IOException {
         this.transactions = transactions;
-        configuration = ClientConfiguration.newBuilder()
+        var builder = ClientConfiguration.newBuilder()
                 .setEndpoints(hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(";")))
-                .enableSsl(false)
-                .build();
+                .enableSsl(false);
+        login.ifPresent(
+                who -> builder.setCredentialProvider(new StaticSessionCredentialsProvider(who.user(), who.secret())));
+        configuration = builder.build();
         // The SDK never reopens a telemetry stream that breaks during its start. Only a first start takes seconds.
         start(topics).close();
         producer = start(topics);
@@ -60,8 +65,13 @@ public final class GrpcClient implements Client {
     }
 
     @Override
+    public Set<Field> fields() {
+        return EnumSet.of(Field.KEY, Field.SECOND_KEY, Field.TAG, Field.REGION, Field.NOTE, Field.ORDERING_KEY);
+    }
+
+    @Override
     public Set<Feature> features() {
-        return EnumSet.of(Feature.TRANSACTIONS, Feature.RETRIES);
+        return EnumSet.of(Feature.TRANSACTIONS, Feature.RETRIES, Feature.FILTERS);
     }
 
     /** The client reports only the last of its attempts. */
@@ -79,7 +89,10 @@ public final class GrpcClient implements Client {
     private static Message message(Outgoing outgoing) {
         MessageBuilder message = PROVIDER.newMessageBuilder()
                 .setTopic(outgoing.topic())
-                .setBody(outgoing.body().getBytes(UTF_8));
+                .setBody(outgoing.body().getBytes(UTF_8))
+                .setKeys(outgoing.keys().toArray(String[]::new));
+        outgoing.get(Field.TAG).ifPresent(message::setTag);
+        outgoing.properties().forEach(message::addProperty);
         if (!outgoing.orderingKey().isEmpty()) {
             message.setMessageGroup(outgoing.orderingKey());
         }
@@ -112,12 +125,14 @@ public final class GrpcClient implements Client {
                 .setClientConfiguration(configuration)
                 .setConsumerGroup(subscriber.group())
                 .setAwaitDuration(Duration.ofSeconds(1))
-                .setSubscriptionExpressions(Map.of(subscriber.topic(), FilterExpression.SUB_ALL))
+                .setSubscriptionExpressions(Map.of(
+                        subscriber.topic(),
+                        new FilterExpression(subscriber.filter().getOrDefault(Field.TAG, "*"))))
                 .build();
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
             for (MessageView message : consumer.receive(8, LEASE)) {
-                var delivery = new Subscriber.Delivery(text(message), "", -1, requestedMicros);
+                var delivery = new Subscriber.Delivery(text(message), fieldsOf(message), "", -1, requestedMicros);
                 Outcome outcome = subscriber.handle(delivery);
                 if (outcome == Outcome.OK) {
                     subscriber.acknowledge(delivery, () -> consumer.ack(message));
@@ -129,5 +144,13 @@ public final class GrpcClient implements Client {
                 }
             }
         });
+    }
+
+    private static Map<Field, String> fieldsOf(MessageView message) {
+        return new ReceivedFields(message.getProperties()::get)
+                .keys(message.getKeys())
+                .with(Field.TAG, message.getTag().orElse(null))
+                .with(Field.ORDERING_KEY, message.getMessageGroup().orElse(null))
+                .build();
     }
 }

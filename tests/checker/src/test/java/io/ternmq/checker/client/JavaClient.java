@@ -1,11 +1,14 @@
 package io.ternmq.checker.client;
 
 import io.ternmq.ConsumerBuilder;
+import io.ternmq.Credentials;
+import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Partition;
+import io.ternmq.PartlyHandledException;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
@@ -17,6 +20,7 @@ import io.ternmq.TernMQBuilder;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker;
 import io.ternmq.UnavailableException;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.nio.file.Path;
@@ -25,6 +29,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,29 +39,39 @@ import java.util.stream.Stream;
 public final class JavaClient implements AdminClient {
     public static final Duration LEASE = Duration.ofSeconds(10);
 
+    private static final int BATCH_COUNT_MAX = 10;
+
+    /** Lets the next batch build up. */
+    private static final Duration BATCH_TIME = Duration.ofMillis(200);
+
     private final TernMQ mq;
     private final Transactions transactions;
     private final boolean isInDatabase;
 
-    public JavaClient(String address, Transactions transactions) {
+    /** @param transactions null for a client that sends none */
+    public JavaClient(String address, Map<String, String> settings, Optional<Login> login, Transactions transactions) {
         this.transactions = transactions;
         isInDatabase = address.startsWith("jdbc:");
-        TernMQBuilder builder = TernMQ.at(address)
-                .transactions(
-                        "java-transactions",
-                        prepared -> transactions.check(prepared.text())
-                                ? TransactionChecker.Decision.COMMIT
-                                : TransactionChecker.Decision.ROLLBACK);
-        if (address.startsWith("file:")) {
-            builder.set("segment.size", "1MiB");
-        } else if (isInDatabase) {
-            builder.set("beat", "2s");
+        TernMQBuilder builder = TernMQ.at(address);
+        if (transactions != null) {
+            builder.transactions(
+                    "java-transactions",
+                    prepared -> transactions.check(prepared.text())
+                            ? TransactionChecker.Decision.COMMIT
+                            : TransactionChecker.Decision.ROLLBACK);
         }
+        settings.forEach(builder::set);
+        login.ifPresent(who -> builder.credentials(new Credentials(who.user(), who.secret())));
         mq = Loop.untilResult("open", builder::open);
     }
 
     public TernMQ api() {
         return mq;
+    }
+
+    @Override
+    public Set<Field> fields() {
+        return EnumSet.complementOf(EnumSet.of(Field.BINARY));
     }
 
     @Override
@@ -89,17 +104,20 @@ public final class JavaClient implements AdminClient {
         return mq.sendAsync(message(message)).thenApply(JavaClient::receipt);
     }
 
-    private static Message message(Outgoing outgoing) {
-        Message message = Message.to(outgoing.topic()).body(outgoing.body());
-        if (outgoing.id() != null) {
-            message = message.id(outgoing.id());
-        }
-        if (!outgoing.orderingKey().isEmpty()) {
-            message = message.orderingGroup(outgoing.orderingKey());
-        }
-        if (outgoing.priority() > 0) {
-            message = message.priority(outgoing.priority());
-        }
+    public static Message message(Outgoing outgoing) {
+        Message message = Message.to(outgoing.topic())
+                .body(outgoing.body())
+                .keys(outgoing.keys())
+                .withProperties(outgoing.properties());
+        message = outgoing.get(Field.ID).map(message::id).orElse(message);
+        message = outgoing.get(Field.TAG).map(message::tag).orElse(message);
+        message = outgoing.get(Field.ORDERING_KEY).map(message::orderingGroup).orElse(message);
+        message = outgoing.get(Field.LANE).map(message::lane).orElse(message);
+        message = outgoing.get(Field.PRIORITY)
+                .map(Integer::valueOf)
+                .filter(priority -> priority > 0)
+                .map(message::priority)
+                .orElse(message);
         return outgoing.delay().isZero() ? message : message.delay(outgoing.delay());
     }
 
@@ -139,10 +157,40 @@ public final class JavaClient implements AdminClient {
 
     @Override
     public void subscribe(Subscriber subscriber) {
-        ConsumerBuilder consumer = consumer(subscriber)
-                .invisible(LEASE)
-                .retry(Retry.every(Subscriber.RETRY_DELAY).attempts(subscriber.attempts()));
+        start(consumer(subscriber), subscriber);
+    }
+
+    /** The handler stops at the first message that fails, and names only that one. */
+    public void subscribeToBatches(Subscriber subscriber) {
+        ConsumerBuilder consumer = mq.consumer(subscriber.group())
+                .concurrency(2)
+                .onBatch(subscriber.topic(), filter(subscriber), BATCH_COUNT_MAX, batch -> {
+                    Time.letPass(BATCH_TIME);
+                    for (ReceivedMessage message : batch) {
+                        if (subscriber.handle(delivery(message, Time.nowMicros())) != Outcome.OK) {
+                            throw new PartlyHandledException(
+                                    Map.of(message.id(), new IllegalStateException("as planned")));
+                        }
+                    }
+                });
+        start(consumer, subscriber);
+    }
+
+    private static void start(ConsumerBuilder consumer, Subscriber subscriber) {
+        consumer.invisible(LEASE).retry(Retry.every(Subscriber.RETRY_DELAY).attempts(subscriber.attempts()));
+        if (!subscriber.lane().isEmpty()) {
+            consumer.lane(subscriber.lane());
+        }
         (subscriber.isOrdered() ? consumer.ordered() : consumer).start();
+    }
+
+    private static Filter filter(Subscriber subscriber) {
+        return subscriber.filter().entrySet().stream()
+                .map(required -> required.getKey() == Field.TAG
+                        ? Filter.tags(required.getValue())
+                        : Filter.sql(required.getKey().property() + " = '" + required.getValue() + "'"))
+                .findFirst()
+                .orElse(Filter.all());
     }
 
     public void broadcast(Subscriber subscriber, Path offsets) {
@@ -152,7 +200,7 @@ public final class JavaClient implements AdminClient {
     }
 
     private ConsumerBuilder consumer(Subscriber subscriber) {
-        return mq.consumer(subscriber.group()).concurrency(2).on(subscriber.topic(), message -> {
+        return mq.consumer(subscriber.group()).concurrency(2).on(subscriber.topic(), filter(subscriber), message -> {
             if (subscriber.handle(delivery(message, Time.nowMicros())) != Outcome.OK) {
                 throw new RetryLaterException(Subscriber.RETRY_DELAY);
             }
@@ -177,7 +225,21 @@ public final class JavaClient implements AdminClient {
     }
 
     public static Subscriber.Delivery delivery(ReceivedMessage message, long requestedMicros) {
-        return new Subscriber.Delivery(message.text(), name(message.partition()), message.offset(), requestedMicros);
+        return new Subscriber.Delivery(
+                message.text(), fieldsOf(message), name(message.partition()), message.offset(), requestedMicros);
+    }
+
+    public static Map<Field, String> fieldsOf(ReceivedMessage message) {
+        return new ReceivedFields(message.properties()::get)
+                .keys(message.keys())
+                .with(Field.ID, message.id())
+                .with(Field.TAG, message.tag().orElse(null))
+                .with(Field.ORDERING_KEY, message.orderingGroup().orElse(null))
+                .with(Field.LANE, message.lane().orElse(null))
+                .with(Field.PRIORITY, message.priority())
+                .with(Field.SENT_AT, message.sentAt().toEpochMilli())
+                .with(Field.SCHEDULED_FOR, message.property("SCHEDULED_FOR").orElse(null))
+                .build();
     }
 
     @Override
@@ -209,7 +271,8 @@ public final class JavaClient implements AdminClient {
                             message.text(),
                             name(message.partition()),
                             message.offset(),
-                            message.storedAt().toEpochMilli()))
+                            message.storedAt().toEpochMilli(),
+                            fieldsOf(message)))
                     .toList();
         }
     }

@@ -2,23 +2,29 @@ package io.ternmq.checker.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
-import io.ternmq.node.messaging.Outgoing;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -27,6 +33,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * and the others the classic one. Fetches are so small that their size limit cuts nearly all of them.
  */
 public final class KafkaClient implements Client {
+
+    public static final Duration SHARE_LEASE = Duration.ofSeconds(10);
 
     private static final int PORT = 10_906;
 
@@ -48,19 +56,35 @@ public final class KafkaClient implements Client {
     private final KafkaProducer<String, String> producer;
     private final KafkaConsumer<String, String> inspector;
 
-    public KafkaClient(List<String> hosts) {
-        common = Map.of(
+    public KafkaClient(List<String> hosts, Optional<Login> login) {
+        common = new HashMap<>(Map.of(
                 "bootstrap.servers",
-                        hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(",")),
-                "request.timeout.ms", 5_000,
-                "metadata.max.age.ms", 10_000,
-                "socket.connection.setup.timeout.ms", 2_000,
-                "socket.connection.setup.timeout.max.ms", 2_000);
+                addresses(hosts),
+                "request.timeout.ms",
+                5_000,
+                "metadata.max.age.ms",
+                10_000,
+                "socket.connection.setup.timeout.ms",
+                2_000,
+                "socket.connection.setup.timeout.max.ms",
+                2_000));
+        login.ifPresent(who -> common.putAll(Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username='" + who.user()
+                        + "' password='" + who.secret() + "';")));
         producer = new KafkaProducer<>(
                 settings(Map.of("delivery.timeout.ms", 20_000, "max.block.ms", 10_000)),
                 new StringSerializer(),
                 new StringSerializer());
         inspector = consumer(Map.of("default.api.timeout.ms", 5_000));
+    }
+
+    static String addresses(List<String> hosts) {
+        return hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(","));
     }
 
     private Map<String, Object> settings(Map<String, Object> more) {
@@ -71,6 +95,11 @@ public final class KafkaClient implements Client {
 
     private KafkaConsumer<String, String> consumer(Map<String, Object> more) {
         return new KafkaConsumer<>(settings(more), new StringDeserializer(), new StringDeserializer());
+    }
+
+    @Override
+    public Set<Field> fields() {
+        return EnumSet.of(Field.ID, Field.KEY, Field.TAG, Field.REGION, Field.NOTE, Field.BINARY);
     }
 
     @Override
@@ -86,11 +115,14 @@ public final class KafkaClient implements Client {
 
     @Override
     public Receipt send(Outgoing message) throws Exception {
-        String key = message.orderingKey().isEmpty() ? null : message.orderingKey();
-        var record = new ProducerRecord<>(message.topic(), key, message.body());
-        if (message.id() != null) {
-            record.headers().add("tern-id", message.id().getBytes(UTF_8));
-        }
+        var record =
+                new ProducerRecord<>(message.topic(), message.get(Field.KEY).orElse(null), message.body());
+        message.get(Field.ID).ifPresent(id -> record.headers().add("tern-id", id.getBytes(UTF_8)));
+        message.get(Field.TAG).ifPresent(tag -> record.headers().add("tern-tag", tag.getBytes(UTF_8)));
+        message.properties().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
+        message.get(Field.BINARY)
+                .ifPresent(hex -> record.headers()
+                        .add(Field.BINARY.property(), HexFormat.of().parseHex(hex)));
         if (!message.delay().isZero()) {
             record.headers()
                     .add(
@@ -98,7 +130,7 @@ public final class KafkaClient implements Client {
                             Long.toString(message.delay().toMillis()).getBytes(UTF_8));
         }
         RecordMetadata stored = producer.send(record).get();
-        return message.id() == null && message.delay().isZero()
+        return message.get(Field.ID).isEmpty() && message.delay().isZero()
                 ? new Receipt(name(stored.topic(), stored.partition()), stored.offset(), "")
                 : Receipt.EMPTY;
     }
@@ -137,8 +169,56 @@ public final class KafkaClient implements Client {
         consumer.subscribe(List.of(subscriber.topic()));
         Loop.forever(subscriber.group(), () -> {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
-                Outcome unused = subscriber.handle(new Subscriber.Delivery(record.value(), "", -1, Time.nowMicros()));
+                Outcome unused = subscriber.handle(
+                        new Subscriber.Delivery(record.value(), fieldsOf(record), "", -1, Time.nowMicros()));
             }
         });
+    }
+
+    /** Starts a member of a share group, which accepts or releases each record. */
+    public void share(Subscriber subscriber) {
+        var consumer = new KafkaShareConsumer<>(
+                settings(Map.of("group.id", subscriber.group(), "share.acknowledgement.mode", "explicit")),
+                new StringDeserializer(),
+                new StringDeserializer());
+        consumer.subscribe(List.of(subscriber.topic()));
+        Loop.forever(subscriber.group(), () -> {
+            long requestedMicros = Time.nowMicros();
+            Subscriber.Delivery accepted = null;
+            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
+                // The next poll fails unless every record was acknowledged, so nothing may leave this loop.
+                String partition = Loop.untilResult("partitions", () -> name(record.topic(), record.partition()));
+                var delivery = new Subscriber.Delivery(
+                        record.value(), fieldsOf(record), partition, record.offset(), requestedMicros);
+                boolean isOk = subscriber.handle(delivery) == Outcome.OK;
+                consumer.acknowledge(record, isOk ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+                accepted = isOk ? delivery : accepted;
+            }
+            if (accepted != null) {
+                subscriber.acknowledge(accepted, () -> commit(consumer));
+            }
+        });
+    }
+
+    private static void commit(KafkaShareConsumer<String, String> consumer) {
+        for (Optional<KafkaException> failure :
+                consumer.commitSync(Duration.ofSeconds(5)).values()) {
+            if (failure.isPresent()) {
+                throw failure.get();
+            }
+        }
+    }
+
+    private static Map<Field, String> fieldsOf(ConsumerRecord<String, String> record) {
+        return new ReceivedFields(name -> new String(header(record, name), UTF_8))
+                .with(Field.KEY, record.key())
+                .with(Field.SENT_AT, record.timestamp())
+                .with(Field.BINARY, HexFormat.of().formatHex(header(record, Field.BINARY.property())))
+                .build();
+    }
+
+    private static byte[] header(ConsumerRecord<String, String> record, String name) {
+        Header header = record.headers().lastHeader(name);
+        return header == null ? new byte[0] : header.value();
     }
 }

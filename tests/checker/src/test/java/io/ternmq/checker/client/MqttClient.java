@@ -2,10 +2,15 @@ package io.ternmq.checker.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +23,7 @@ import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 
 /**
  * Eclipse Paho with MQTT 5 and QoS 1. A group is a persistent session, which subscribes only once. Each connection
@@ -30,6 +36,7 @@ public final class MqttClient implements Client {
     private static final int UNSPECIFIED_ERROR = 0x80;
 
     private final List<String> hosts;
+    private final Optional<Login> login;
     private final AtomicInteger attempts = new AtomicInteger();
 
     @SuppressWarnings("ThreadLocalUsage") // a process has one instance
@@ -42,8 +49,14 @@ public final class MqttClient implements Client {
         }
     }
 
-    public MqttClient(List<String> hosts) {
+    public MqttClient(List<String> hosts, Optional<Login> login) {
+        this.login = login;
         this.hosts = hosts;
+    }
+
+    @Override
+    public Set<Field> fields() {
+        return EnumSet.of(Field.REGION, Field.NOTE);
     }
 
     @Override
@@ -62,10 +75,14 @@ public final class MqttClient implements Client {
                 (message.delay().isZero() ? "" : "$delayed/" + message.delay().toSeconds() + "/")
                         + message.topic()
                         + (message.orderingKey().isEmpty() ? "" : "/" + message.orderingKey());
+        var properties = new MqttProperties();
+        properties.setUserProperties(message.properties().entrySet().stream()
+                .map(property -> new UserProperty(property.getKey(), property.getValue()))
+                .toList());
         MqttAsyncClient publisher = publisher();
         IMqttToken response;
         try {
-            response = publisher.publish(topic, message.body().getBytes(UTF_8), 1, false);
+            response = publisher.publish(topic, new MqttMessage(message.body().getBytes(UTF_8), 1, false, properties));
             response.waitForCompletion(TIMEOUT_MS);
         } catch (MqttException e) {
             publishers.remove();
@@ -116,6 +133,10 @@ public final class MqttClient implements Client {
         String host = hosts.get(attempts.getAndIncrement() % hosts.size());
         var connection = new MqttAsyncClient("tcp://" + host + ":" + PORT, clientId, new MemoryPersistence());
         var options = new MqttConnectionOptions();
+        login.ifPresent(who -> {
+            options.setUserName(who.user());
+            options.setPassword(who.secret().getBytes(UTF_8));
+        });
         options.setConnectionTimeout(1);
         options.setKeepAliveInterval(TIMEOUT_SECONDS);
         if (subscriber != null) {
@@ -150,7 +171,12 @@ public final class MqttClient implements Client {
         @Override
         public void messageArrived(String topic, MqttMessage message) {
             String body = new String(message.getPayload(), UTF_8);
-            Outcome unused = subscriber.handle(new Subscriber.Delivery(body, "", -1, Time.nowMicros()));
+            Map<String, String> properties = new HashMap<>();
+            message.getProperties()
+                    .getUserProperties()
+                    .forEach(property -> properties.put(property.getKey(), property.getValue()));
+            Outcome unused = subscriber.handle(new Subscriber.Delivery(
+                    body, new ReceivedFields(properties::get).build(), "", -1, Time.nowMicros()));
         }
 
         @Override

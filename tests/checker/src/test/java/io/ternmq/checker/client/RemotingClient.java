@@ -2,12 +2,18 @@ package io.ternmq.checker.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -26,6 +32,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.RPCHook;
 
 /** RocketMQ's classic Java client. It refreshes its routes and sends heartbeats more often than by default. */
 public final class RemotingClient implements Client {
@@ -33,10 +40,15 @@ public final class RemotingClient implements Client {
     private static final int REFRESH_MS = 2_000;
 
     private final String addresses;
-    private final TransactionMQProducer producer = new TransactionMQProducer("remoting-transactions");
+    private final TransactionMQProducer producer;
+    private final RPCHook signer;
 
-    public RemotingClient(List<String> hosts, Transactions transactions) throws MQClientException {
+    public RemotingClient(List<String> hosts, Optional<Login> login, Transactions transactions)
+            throws MQClientException {
         addresses = hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(";"));
+        signer = login.map(who -> new AclClientRPCHook(new SessionCredentials(who.user(), who.secret())))
+                .orElse(null);
+        producer = new TransactionMQProducer("remoting-transactions", signer);
         configure(producer);
         producer.setTransactionListener(new TransactionListener() {
             @Override
@@ -66,8 +78,14 @@ public final class RemotingClient implements Client {
     }
 
     @Override
+    public Set<Field> fields() {
+        return EnumSet.of(Field.ID, Field.KEY, Field.SECOND_KEY, Field.TAG, Field.REGION, Field.NOTE);
+    }
+
+    @Override
     public Set<Feature> features() {
-        return EnumSet.of(Feature.CANCELLATION, Feature.TRANSACTIONS, Feature.MESSAGE_IDS, Feature.RETRIES);
+        return EnumSet.of(
+                Feature.CANCELLATION, Feature.TRANSACTIONS, Feature.MESSAGE_IDS, Feature.RETRIES, Feature.FILTERS);
     }
 
     /** The client reports only the last of its attempts. */
@@ -92,8 +110,13 @@ public final class RemotingClient implements Client {
 
     private static Message message(Outgoing outgoing) {
         var message = new Message(outgoing.topic(), outgoing.body().getBytes(UTF_8));
-        if (outgoing.id() != null) {
-            MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, outgoing.id());
+        outgoing.get(Field.ID)
+                .ifPresent(id ->
+                        MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, id));
+        outgoing.get(Field.TAG).ifPresent(message::setTags);
+        outgoing.properties().forEach(message::putUserProperty);
+        if (!outgoing.keys().isEmpty()) {
+            message.setKeys(outgoing.keys());
         }
         if (!outgoing.delay().isZero()) {
             message.setDelayTimeMs(outgoing.delay().toMillis());
@@ -114,7 +137,7 @@ public final class RemotingClient implements Client {
 
     @Override
     public void subscribe(Subscriber subscriber) throws MQClientException {
-        var consumer = new DefaultMQPushConsumer(subscriber.group());
+        var consumer = new DefaultMQPushConsumer(subscriber.group(), signer);
         configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(2);
@@ -123,7 +146,7 @@ public final class RemotingClient implements Client {
         consumer.setPullTimeDelayMillsWhenException(250);
         consumer.setMaxReconsumeTimes(subscriber.attempts() - 1);
         consumer.setSuspendCurrentQueueTimeMillis(Subscriber.RETRY_DELAY.toMillis());
-        consumer.subscribe(subscriber.topic(), "*");
+        consumer.subscribe(subscriber.topic(), subscriber.filter().getOrDefault(Field.TAG, "*"));
         if (subscriber.isOrdered()) {
             consumer.registerMessageListener(
                     (MessageListenerOrderly) (messages, context) -> handle(subscriber, messages.get(0))
@@ -142,6 +165,10 @@ public final class RemotingClient implements Client {
 
     private static boolean handle(Subscriber subscriber, MessageExt message) {
         String body = new String(message.getBody(), UTF_8);
-        return subscriber.handle(new Subscriber.Delivery(body, "", -1, Time.nowMicros())) == Outcome.OK;
+        Map<Field, String> fields = new ReceivedFields(message::getUserProperty)
+                .keys(List.of(Objects.toString(message.getKeys(), "").split(" ", -1)))
+                .with(Field.TAG, message.getTags())
+                .build();
+        return subscriber.handle(new Subscriber.Delivery(body, fields, "", -1, Time.nowMicros())) == Outcome.OK;
     }
 }

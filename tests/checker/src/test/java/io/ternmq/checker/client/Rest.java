@@ -3,11 +3,13 @@ package io.ternmq.checker.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Single requests to the REST API, without retries. Thread-safe. */
 public final class Rest {
@@ -16,9 +18,11 @@ public final class Rest {
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
+            .cookieHandler(new CookieManager())
             .connectTimeout(Duration.ofSeconds(1))
             .build();
     private final Duration timeout;
+    private final Optional<Login> login;
 
     /** A response with an error status. */
     public static final class ErrorResponse extends IOException {
@@ -34,17 +38,20 @@ public final class Rest {
         }
     }
 
-    public Rest(Duration timeout) {
+    public Rest(Duration timeout, Optional<Login> login) {
+        this.login = login;
         this.timeout = timeout;
     }
 
     public JsonNode call(String host, String method, String path, String body) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + PORT + "/api/v1/" + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://" + host + ":" + PORT + "/api/v1/" + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .timeout(timeout)
-                .build();
+                .header("Content-Type", "application/json")
+                .timeout(timeout);
+        login.ifPresent(who -> request.header("Authorization", "Bearer " + who.token()));
         try {
-            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (response.statusCode() >= 300) {
                 throw new ErrorResponse(response.statusCode(), response.body());
             }
@@ -55,7 +62,7 @@ public final class Rest {
         }
     }
 
-    static String json(Object value) throws IOException {
+    public static String json(Object value) throws IOException {
         return JSON.writeValueAsString(value);
     }
 }

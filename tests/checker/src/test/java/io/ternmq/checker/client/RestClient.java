@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +57,12 @@ public final class RestClient implements AdminClient {
     }
 
     @Override
+    public Set<Field> fields() {
+        return EnumSet.of(
+                Field.ID, Field.KEY, Field.SECOND_KEY, Field.TAG, Field.REGION, Field.NOTE, Field.ORDERING_KEY);
+    }
+
+    @Override
     public Set<Feature> features() {
         return EnumSet.of(Feature.CANCELLATION, Feature.MESSAGE_IDS, Feature.RETRIES);
     }
@@ -71,15 +79,29 @@ public final class RestClient implements AdminClient {
 
     @Override
     public Receipt send(Outgoing message) throws IOException {
-        String query = "?tag=rest"
-                + (message.id() == null ? "" : "&id=" + message.id())
-                + (message.orderingKey().isEmpty() ? "" : "&ordering-key=" + message.orderingKey())
-                + (message.delay().isZero() ? "" : "&delay=" + message.delay().toMillis() + "ms");
-        JsonNode receipt = call("POST", "topics/" + message.topic() + "/messages" + query, message.body());
+        Map<String, Object> json = new HashMap<>(
+                Map.of("body", message.body(), "keys", message.keys(), "properties", message.properties()));
+        message.get(Field.ID).ifPresent(id -> json.put("id", id));
+        message.get(Field.TAG).ifPresent(tag -> json.put("tag", tag));
+        message.get(Field.ORDERING_KEY).ifPresent(key -> json.put("orderingKey", key));
+        String query =
+                message.delay().isZero() ? "" : "?delay=" + message.delay().toMillis() + "ms";
+        JsonNode receipt = call("POST", "topics/" + message.topic() + "/messages" + query, Rest.json(json));
         return new Receipt(
                 partition(receipt),
                 receipt.path("offset").asLong(-1),
                 receipt.path("handle").asText());
+    }
+
+    private static Map<Field, String> fieldsOf(JsonNode message) {
+        return new ReceivedFields(name -> message.path("properties").path(name).asText(""))
+                .keys(List.of(message.path("key").asText("").split(" ", -1)))
+                .with(Field.TAG, message.path("tag").asText(""))
+                .with(Field.ID, message.path("id").asText())
+                .with(
+                        Field.SENT_AT,
+                        Instant.parse(message.path("sent").asText()).toEpochMilli())
+                .build();
     }
 
     private static String partition(JsonNode message) {
@@ -114,6 +136,7 @@ public final class RestClient implements AdminClient {
         JsonNode message = item.path("message");
         var delivery = new Subscriber.Delivery(
                 message.path("body").asText(),
+                fieldsOf(message),
                 partition(message),
                 message.path("offset").asLong(),
                 requestedMicros);
@@ -155,7 +178,8 @@ public final class RestClient implements AdminClient {
                         message.path("body").asText(),
                         partition(message),
                         message.path("offset").asLong(),
-                        Instant.parse(message.path("stored").asText()).toEpochMilli()));
+                        Instant.parse(message.path("stored").asText()).toEpochMilli(),
+                        fieldsOf(message)));
             }
             cursor = page.has("next")
                     ? "&cursor=" + URLEncoder.encode(page.get("next").asText(), UTF_8)
@@ -187,5 +211,14 @@ public final class RestClient implements AdminClient {
             throw new IOException("shards did not respond: " + found.get("missing"));
         }
         return found.findPath("retriesMax").asInt(-1) + 1;
+    }
+
+    /** Creates the user, or changes the given settings. */
+    public void putUser(String user, Map<String, Object> settings) throws IOException {
+        administer("PUT", "users/" + user, Rest.json(settings));
+    }
+
+    public void deleteUser(String user) throws IOException {
+        administer("DELETE", "users/" + user, "");
     }
 }

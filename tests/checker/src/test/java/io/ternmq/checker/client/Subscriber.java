@@ -1,7 +1,9 @@
 package io.ternmq.checker.client;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import java.time.Duration;
+import java.util.Map;
 
 /** A member of a consumer group. Its methods are called on any thread. */
 public interface Subscriber {
@@ -13,7 +15,7 @@ public interface Subscriber {
      * @param offset -1 if the protocol does not tell
      * @param requestedMicros a time before the lease began
      */
-    record Delivery(String body, String partition, long offset, long requestedMicros) {}
+    record Delivery(String body, Map<Field, String> fields, String partition, long offset, long requestedMicros) {}
 
     /** Acknowledges a message. */
     interface Acknowledgement {
@@ -25,6 +27,12 @@ public interface Subscriber {
     String topic();
 
     boolean isOrdered();
+
+    /** Returns the tag or the property that messages must have, or nothing. */
+    Map<Field, String> filter();
+
+    /** Returns the empty string for a regular consumer. */
+    String lane();
 
     /** Returns how often a message is delivered before it becomes a dead letter. */
     int attempts();

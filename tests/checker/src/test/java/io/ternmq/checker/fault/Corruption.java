@@ -94,6 +94,16 @@ final class Corruption {
     private static Machine damage(Injection fault, Damage damage) {
         Machine machine = fault.server();
         machine.kill();
+        damage(fault, machine, damage);
+        return machine;
+    }
+
+    /** The machine must be held down. It will need a new copy of one shard's log. */
+    static void ofWholeLog(Injection fault, Machine machine) {
+        damage(fault, machine, files -> destroyLog(fault, files));
+    }
+
+    private static void damage(Injection fault, Machine machine, Damage damage) {
         // The lock keeps a power loss from unmounting the disk meanwhile.
         synchronized (machine) {
             List<NodeFiles> shards = IntStream.range(0, fault.shardCount())
@@ -109,7 +119,6 @@ final class Corruption {
             }
             machine.sync();
         }
-        return machine;
     }
 
     /** Segments are preallocated with zeros. */

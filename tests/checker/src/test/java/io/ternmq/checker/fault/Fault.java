@@ -21,11 +21,13 @@ public enum Fault {
     CLOCK_JUMP(Scope.SHARED, ProcessFaults::clockJump, CLUSTER, SERVER, FILE, DATABASE, BACKUPS),
     CLIENT_KILL(Scope.SHARED, ProcessFaults::killClient, CLUSTER, SERVER, DATABASE),
     CLIENT_PAUSE(Scope.SHARED, ProcessFaults::pauseClient, CLUSTER, SERVER, DATABASE),
+    BURST(Scope.ALONE, Overload::burst, CLUSTER, SERVER),
 
     FULL_PARTITION(Scope.SHARED, NetworkFaults::isolate, CLUSTER, SERVER, DATABASE),
     PARTIAL_PARTITION(Scope.SHARED, NetworkFaults::cutOneLink, CLUSTER, SERVER, DATABASE),
     ONE_WAY_PARTITION(Scope.SHARED, NetworkFaults::cutOneWay, CLUSTER, SERVER, DATABASE),
     PACKET_LOSS(Scope.SHARED, NetworkFaults::losePackets, CLUSTER, SERVER, DATABASE),
+    WITHHELD_RESPONSES(Scope.SHARED, NetworkFaults::withholdResponses, CLUSTER, SERVER, DATABASE),
 
     STALLED_DISK(Scope.SHARED, DiskFaults::stall, CLUSTER, SERVER, FILE, DATABASE),
     SLOW_DISK(Scope.SHARED, DiskFaults::slowDown, CLUSTER, SERVER, FILE, DATABASE),
@@ -35,10 +37,12 @@ public enum Fault {
     LOG_CORRUPTION(Scope.PROCEDURE, Corruption::ofCommitLog, CLUSTER),
     INTERRUPTED_REPAIR(Scope.PROCEDURE, Corruption::interruptRepair, CLUSTER),
     RAFT_LOG_CORRUPTION(Scope.PROCEDURE, Corruption::ofRaftLog, CLUSTER),
+    CORRUPTION_DURING_RESIZE(Scope.ALONE, StaleReplicas::corruptDuringResize, CLUSTER),
 
     LEADER_TRANSFER(Scope.SHARED, RaftFaults::transfer, CLUSTER),
     SPLIT_LEADERS(Scope.SHARED, RaftFaults::splitLeaders, CLUSTER),
     STALLED_VOTER(Scope.ALONE, RaftFaults::stallVoter, CLUSTER),
+    NEW_SHARD_HANDOVER(Scope.ALONE, StaleReplicas::handOverNewShard, CLUSTER),
     REPLACEMENT(Scope.PROCEDURE, fault -> procedures(fault).replace(fault.server()), CLUSTER),
     RESIZE(Scope.PROCEDURE, fault -> procedures(fault).resize(), CLUSTER),
     ADD_SHARD(Scope.PROCEDURE, fault -> procedures(fault).addShard(), CLUSTER, SERVER),

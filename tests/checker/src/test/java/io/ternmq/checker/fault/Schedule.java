@@ -12,9 +12,6 @@ import java.util.stream.Stream;
 /** The faults of a run. They are dealt like cards, so that every fault occurs before any repeats. */
 public record Schedule(List<Round> rounds) {
     private static final int FAULTS_AT_ONCE_MAX = 3;
-    /** The released version has known faults, so only these may overlap the upgrade from it. */
-    private static final List<Fault> BESIDE_UPGRADE =
-            List.of(Fault.LEADER_TRANSFER, Fault.CLIENT_PAUSE, Fault.SLOW_DISK);
 
     /**
      * A fault in a round.
@@ -36,21 +33,19 @@ public record Schedule(List<Round> rounds) {
     public static Schedule draw(long seed, List<Fault> faults, int roundCount) {
         var random = new Random(seed * 0x9E3779B97F4A7C15L);
         List<Round> rounds = new ArrayList<>();
-        if (faults.contains(Fault.UPGRADE)) {
-            Stream<Fault> beside =
-                    BESIDE_UPGRADE.stream().filter(fault -> faults.contains(fault) && random.nextBoolean());
-            rounds.add(round(
-                    random,
-                    Stream.concat(Stream.of(Fault.UPGRADE), beside.limit(2)).toList(),
-                    true));
-        }
+
         List<Fault> repeatable =
                 faults.stream().filter(fault -> fault != Fault.UPGRADE).toList();
         List<Fault> deck = new ArrayList<>();
-        while (rounds.size() < roundCount && !repeatable.isEmpty()) {
+        boolean upgrades = faults.contains(Fault.UPGRADE);
+        while (rounds.size() < roundCount && (upgrades || !repeatable.isEmpty())) {
             if (deck.isEmpty()) {
                 deck.addAll(repeatable);
                 Collections.shuffle(deck, random);
+            }
+            if (upgrades) {
+                deck.add(0, Fault.UPGRADE);
+                upgrades = false;
             }
             int count = Math.min(FAULTS_AT_ONCE_MAX, 1 + random.nextInt(FAULTS_AT_ONCE_MAX + 2));
             rounds.add(round(random, deal(deck, count), rounds.size() == roundCount - 1));

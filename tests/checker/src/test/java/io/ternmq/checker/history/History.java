@@ -107,8 +107,12 @@ public final class History {
 
     /** Returns whether a fault, the recovery from one, or an election overlaps the period. */
     public boolean isDisturbed(long fromMicros, long toMicros) {
+        return disturbances(fromMicros, toMicros).findAny().isPresent();
+    }
+
+    public Stream<Operation> disturbances(long fromMicros, long toMicros) {
         return stream(Type.FAULT, Type.RECOVERY, Type.ELECTION, Type.EXIT)
-                .anyMatch(event -> event.overlaps(fromMicros, toMicros));
+                .filter(event -> event.overlaps(fromMicros, toMicros));
     }
 
     public boolean hasClockJumpBefore(long micros) {

@@ -81,6 +81,7 @@ public final class HistoryReader {
                 .value(Long.parseLong(fields[7]))
                 .at(fields[8], Long.parseLong(fields[9]))
                 .detail(fields[13])
+                .fields(Field.decode(fields[14]))
                 .build(Outcome.valueOf(fields[10]), Long.parseLong(fields[11]), Long.parseLong(fields[12]));
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.checker.history;
 
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * One line of a history. {@link Type} says which fields an operation uses; the others are empty, 0, or -1 for the
@@ -21,6 +22,7 @@ public record Operation(
         long value,
         String partition,
         long offset,
+        Map<Field, String> fields,
         Outcome outcome,
         long startMicros,
         long endMicros,
@@ -49,13 +51,26 @@ public record Operation(
         return startMicros <= toMicros && endMicros >= fromMicros;
     }
 
-    public String shard() {
-        return partition.substring(0, partition.indexOf('/') + 1);
+    public String field(Field field) {
+        return fields.getOrDefault(field, "");
     }
 
     Operation withUnknownOutcome(String reason) {
         return new Operation(
-                actor, type, topic, group, id, key, value, "", -1, Outcome.UNKNOWN, startMicros, endMicros, reason);
+                actor,
+                type,
+                topic,
+                group,
+                id,
+                key,
+                value,
+                "",
+                -1,
+                fields,
+                Outcome.UNKNOWN,
+                startMicros,
+                endMicros,
+                reason);
     }
 
     /** Returns the operation for people, with times in seconds since the origin. */
@@ -94,6 +109,7 @@ public record Operation(
         private long value;
         private String partition = "";
         private long offset = -1;
+        private Map<Field, String> fields = Map.of();
         private String detail = "";
 
         private Builder(String actor, Type type) {
@@ -132,6 +148,11 @@ public record Operation(
             return this;
         }
 
+        public Builder fields(Map<Field, String> ofMessage) {
+            fields = Map.copyOf(ofMessage);
+            return this;
+        }
+
         public Builder detail(String text) {
             detail = text;
             return this;
@@ -148,6 +169,7 @@ public record Operation(
                     value,
                     partition,
                     offset,
+                    fields,
                     outcome,
                     startMicros,
                     endMicros,

@@ -16,11 +16,18 @@ public record Payload(String id, Plan plan) {
     /** Above the size from which clients compress. */
     private static final int LARGE_CHARS = 12_000;
 
+    private static final String LARGE_SUFFIX = "-large";
+
+    /** Of other payloads, one in fifty is large. */
+    public static Payload large(String id) {
+        return new Payload(id + LARGE_SUFFIX, Plan.SUCCEED);
+    }
+
     public String body() {
         var random = new Random(id.hashCode());
         var body = new StringBuilder(id + " " + plan + " ");
         int length = random.nextInt(200);
-        for (int i = length < 4 ? LARGE_CHARS : length; i > 0; i--) {
+        for (int i = length < 4 || id.endsWith(LARGE_SUFFIX) ? LARGE_CHARS : length; i > 0; i--) {
             body.append((char) ('a' + random.nextInt(26)));
         }
         return body.toString();

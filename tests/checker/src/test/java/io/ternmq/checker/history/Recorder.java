@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class Recorder {
     static final String SUFFIX = ".history";
-    private static final int FIELD_CHARS_MAX = 400;
+    private static final int FIELD_CHARS_MAX = 4_000;
 
     private final FileOutputStream file;
     private final AtomicLong sequence = new AtomicLong();
@@ -62,7 +62,8 @@ public final class Recorder {
                         op.outcome(),
                         op.startMicros(),
                         op.endMicros(),
-                        op.detail())
+                        op.detail(),
+                        Field.encode(op.fields()))
                 .map(Recorder::field)
                 .collect(Collectors.joining("\t", "", "\n"));
         try {

@@ -9,12 +9,18 @@ public enum Trait {
     DEDUPLICATED,
     /** The topic deletes messages once they are consumed. */
     RETAINED_UNTIL_CONSUMED,
+    /** The topic keeps only the newest message of each key. */
+    COMPACTED,
+    /** The topic's producers send a key's next message before the previous one is acknowledged. */
+    PIPELINED,
     /** The operator extends the topic to new shards, which moves its ordering keys. */
     EXTENSIBLE,
     /** The group handles the messages of an ordering key in order. */
     ORDERED,
     /** The group starts at the oldest message. */
     FROM_EARLIEST,
+    /** The group is one of Kafka's share groups. */
+    SHARE_GROUP,
     /** The group inserts each message into a table with the group's name, guarded by {@code once}. */
     IDEMPOTENT;
 

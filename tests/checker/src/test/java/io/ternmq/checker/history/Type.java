@@ -18,6 +18,18 @@ public enum Type {
     SEND,
     /** Declares that the actor's client numbers its sends, so that its retries are stored once. */
     IDEMPOTENT_PRODUCER,
+    /** Sends the numbers from 0 to below the value to one partition of a new topic. They are too many for single sends. */
+    BURST,
+    /** Reads a burst back. The key lists the stored numbers in their order, as ranges such as {@code 0-99,200-299}. */
+    BURST_READ,
+    /** Declares that the limit for recovery does not apply to the group, or without a group, to the actor. */
+    UNTIMED,
+    /** Creates a schedule that sends to the topic. The value is its interval in microseconds. */
+    SCHEDULE,
+    /** A schedule's message that the read with the same key returned. */
+    TICK,
+    /** Takes all rights from the user that the key names, for good. That user is the actor of its own operations. */
+    REVOKE,
     /** Asks for the offset that a partition's next message will get. */
     END_OFFSET,
     /** Sends a transactional message. */
@@ -28,9 +40,15 @@ public enum Type {
     JOINED_SEND,
     /** Cancels a delayed message. It fails if the message was delivered already. */
     CANCEL,
-    /** The value is the lease in microseconds, or 0 if the client renews it. The key lists the group's traits. */
+    /**
+     * The value is the lease in microseconds, or 0 if the client renews it. The key lists the group's traits, and the
+     * fields are those that its filter requires.
+     */
     SUBSCRIBE,
-    /** OK if the handler succeeded, FAILED if it threw, and UNKNOWN if the consumer abandoned the lease. */
+    /**
+     * OK if the handler succeeded, FAILED if it threw, and UNKNOWN if the consumer abandoned the lease. The key is the
+     * consumer's lane.
+     */
     DELIVER,
     /** Acknowledges a delivery. */
     ACK,
@@ -57,6 +75,8 @@ public enum Type {
     CLOCK_JUMP,
     /** A restore, or a database failover with asynchronous replication, discarded the commits of this period. */
     LOST_COMMITS,
+    /** In this period, no node could reach a majority of the members. */
+    NO_QUORUM,
     /** A node entered a new Raft term. */
     ELECTION,
     /** A process exited by itself. It is OK if a fault explains that. */

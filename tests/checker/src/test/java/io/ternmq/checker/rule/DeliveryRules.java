@@ -30,6 +30,7 @@ final class DeliveryRules {
             Set<String> reported = new HashSet<>();
             return Stream.of(Type.SEND, Type.PREPARE, Type.JOINED_SEND)
                     .flatMap(type -> history.ofTopic(type, group.topic()).stream())
+                    .filter(send -> RoutingRules.matches(group, send))
                     .filter(send -> stored.contains(send.id()) || isVisibleAtOnce(send))
                     .filter(send -> history.deliveries(group.group(), send.id()).stream()
                             .noneMatch(Operation::isOk))
@@ -90,6 +91,18 @@ final class DeliveryRules {
         }
         return history.deliveries(first.group(), first.id()).stream()
                 .filter(again -> again.partition().equals(first.partition()) && again.offset() == first.offset());
+    }
+
+    static Stream<Violation> shareOffsets(History history) {
+        return history.subscriptions().stream()
+                .filter(Trait.SHARE_GROUP::isIn)
+                .flatMap(group -> history.ofTopic(Type.SEND, group.topic()).stream()
+                        .filter(send -> send.isOk() && send.offset() >= 0)
+                        .flatMap(send -> history.deliveries(group.group(), send.id()).stream()
+                                .filter(delivery -> !delivery.partition().equals(send.partition())
+                                        || delivery.offset() != send.offset())
+                                .map(delivery -> Violation.of(
+                                        "a share consumer got a record at another offset", send, delivery))));
     }
 
     static Stream<Violation> attemptLimit(History history) {

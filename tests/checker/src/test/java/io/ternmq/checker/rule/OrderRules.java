@@ -20,8 +20,7 @@ final class OrderRules {
 
     static Stream<Violation> storedOrder(History history) {
         return StorageRules.finalReads(history).flatMap(read -> {
-            Map<String, Operation> first = history.results(read).stream()
-                    .collect(toMap(Operation::id, stored -> stored, (a, b) -> a.offset() < b.offset() ? a : b));
+            Map<String, Operation> first = firstCopies(history, read);
             return consecutiveSends(history, read.topic(), (earlier, later) -> {
                 Operation a = first.get(earlier.id());
                 Operation b = first.get(later.id());
@@ -36,6 +35,30 @@ final class OrderRules {
                         : Stream.of(Violation.of("a key's messages are stored out of order", earlier, later, a, b));
             });
         });
+    }
+
+    private static Map<String, Operation> firstCopies(History history, Operation read) {
+        return history.results(read).stream()
+                .collect(toMap(Operation::id, stored -> stored, (a, b) -> a.offset() < b.offset() ? a : b));
+    }
+
+    static Stream<Violation> pipelinedOrder(History history) {
+        return history.stream(Type.READ)
+                .filter(read -> read.isOk() && history.hasTrait(read.topic(), Trait.PIPELINED))
+                .flatMap(read -> {
+                    Map<String, Operation> first = firstCopies(history, read);
+                    return neighbours(history, read.topic(), (earlier, later) -> {
+                        Operation a = first.get(earlier.id());
+                        Operation b = first.get(later.id());
+                        return a == null
+                                        || b == null
+                                        || (a.partition().equals(b.partition()) && a.offset() < b.offset())
+                                        || BurstRules.mayRetry(history, earlier.startMicros(), later.endMicros())
+                                ? Stream.empty()
+                                : Stream.of(
+                                        Violation.of("pipelined sends are stored out of order", earlier, later, a, b));
+                    });
+                });
     }
 
     /** A key moves only when the partition count changes. A change with an unknown outcome may take effect late. */
@@ -68,13 +91,21 @@ final class OrderRules {
     /** Checks each pair of acknowledged sends that follow each other with the same key. */
     private static Stream<Violation> consecutiveSends(
             History history, String topic, BiFunction<Operation, Operation, Stream<Violation>> check) {
+        return neighbours(
+                history,
+                topic,
+                (earlier, later) -> earlier.precedes(later) ? check.apply(earlier, later) : Stream.empty());
+    }
+
+    /** The same, with the pairs that overlap. */
+    private static Stream<Violation> neighbours(
+            History history, String topic, BiFunction<Operation, Operation, Stream<Violation>> check) {
         return history.ofTopic(Type.SEND, topic).stream()
                 .filter(send -> send.isOk() && !send.key().isEmpty())
                 .collect(groupingBy(Operation::key))
                 .values()
                 .stream()
                 .flatMap(sends -> IntStream.range(1, sends.size())
-                        .filter(i -> sends.get(i - 1).precedes(sends.get(i)))
                         .boxed()
                         .flatMap(i -> check.apply(sends.get(i - 1), sends.get(i))));
     }

@@ -53,6 +53,9 @@ public final class Recovery {
         if (history.stream(Type.IN_SYNC).anyMatch(check -> check.overlaps(fromMicros, toMicros))) {
             resumed.add(REPLICAS);
         }
+        history.stream(Type.UNTIMED)
+                .forEach(untimed ->
+                        stalled.remove(untimed.group().isEmpty() ? untimed.actor() : "group " + untimed.group()));
         stalled.removeAll(resumed);
         return stalled;
     }

@@ -12,6 +12,12 @@ import java.util.stream.Stream;
 public enum Rule {
     /** An acknowledged message is in every later read, until it is deleted, purged or expired. */
     DURABILITY(true, StorageRules::durability),
+    /** Half of the members, or fewer, acknowledge nothing. */
+    QUORUM(true, StorageRules::quorum),
+    /** Every client sees the keys, the tag, the properties and the other fields that a message was sent with. */
+    FIELDS(true, FieldRules::violations),
+    /** A compacted topic keeps each key's current value, and a deleted key does not return. */
+    COMPACTION(true, RetentionRules::compaction),
     /** Only messages that were sent appear, unaltered and in their topic. A failed send had no effect. */
     FAILED_SENDS(true, StorageRules::failedSends),
     /** An offset belongs to one message, the one in the receipt, and offsets have no gaps. */
@@ -26,10 +32,22 @@ public enum Rule {
     SETTINGS(true, AdminRules::settings),
     /** One partition keeps the messages of an ordering key in the order of their sends, until the topic is extended. */
     STORED_ORDER(true, OrderRules::storedOrder),
+    /** Without a fault, sends that are in flight together keep their order. */
+    PIPELINED_ORDER(true, OrderRules::pipelinedOrder),
+    /** A burst that overloads the server is stored completely, and without another fault, once and in order. */
+    BURSTS(true, BurstRules::violations),
     /** An ordered group gets a message only after it has handled the earlier ones with the same key. */
     DELIVERY_ORDER(true, OrderRules::deliveryOrder),
     /** Without a fault, a leased or acknowledged message is not delivered again. */
     LEASES(true, DeliveryRules::leases),
+    /** A share group gets a record at the offset of its receipt, also when it is redelivered. */
+    SHARE_OFFSETS(true, DeliveryRules::shareOffsets),
+    /** A group gets only the messages that match its filter. */
+    FILTERS(true, RoutingRules::filters),
+    /** A lane gets only its own messages, and all of them while it is open. */
+    LANES(true, RoutingRules::lanes),
+    /** A user whose rights were revoked sends nothing, and receives no later message. */
+    ACCESS(true, AccessRules::violations),
     /** Without a fault, a message becomes a dead letter after exactly its attempt limit. */
     ATTEMPT_LIMIT(true, DeliveryRules::attemptLimit),
     /** A delayed message never arrives early unless a clock was changed, and never after it was cancelled. */
@@ -46,6 +64,10 @@ public enum Rule {
     RECOVERY(true, Recovery::violations),
     /** Every delayed message that was not cancelled, and every committed transaction, reaches its topic. */
     PENDING_MESSAGES(false, PendingRules::pendingMessages),
+    /** A schedule sends exactly one message for each fire time. */
+    SCHEDULES(false, ScheduleRules::violations),
+    /** Expired messages are deleted. */
+    RETENTION(false, RetentionRules::expiry),
     /** Every group handles every message at least once, if need be after an operator has resent the dead letter. */
     AT_LEAST_ONCE(false, DeliveryRules::atLeastOnce),
     /** A joined send is stored if and only if its transaction committed. */

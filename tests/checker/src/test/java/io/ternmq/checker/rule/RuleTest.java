@@ -6,6 +6,7 @@ import static io.ternmq.checker.history.Outcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
@@ -238,6 +239,108 @@ class RuleTest {
                         s -> s.of("a", Type.PREPARE, OK).decide("a", true).deliver("a", OK),
                         s -> s.of("a", Type.PREPARE, OK).deliver("a", OK).decide("a", true)),
                 row(
+                        Rule.QUORUM,
+                        "half of the members acknowledge a send",
+                        s -> s.during(Type.NO_QUORUM, t -> t.send("a", UNKNOWN)),
+                        s -> s.during(Type.NO_QUORUM, t -> t.send("a", OK))),
+                row(
+                        Rule.FIELDS,
+                        "a dead letter loses its key",
+                        s -> s.put("a").with(Type.DEAD_LETTER, "a", Field.KEY, "key"),
+                        s -> s.put("a").with(Type.DEAD_LETTER, "a", Field.KEY, "")),
+                row(
+                        Rule.FIELDS,
+                        "a redelivery changes the time of a message",
+                        s -> sentAt(s, "1", "1"),
+                        s -> sentAt(s, "1", "2")),
+                row(
+                        Rule.COMPACTION,
+                        "compaction keeps the older value",
+                        s -> s.topic(Trait.COMPACTED).put("a").put("b").read("b"),
+                        s -> s.topic(Trait.COMPACTED).put("a").put("b").read("a")),
+                row(
+                        Rule.COMPACTION,
+                        "compaction drops a key",
+                        s -> s.topic(Trait.COMPACTED).put("a").tombstone("b").read(),
+                        s -> s.topic(Trait.COMPACTED).tombstone("a").put("b").read()),
+                row(
+                        Rule.COMPACTION,
+                        "a deleted key returns",
+                        s -> s.topic(Trait.COMPACTED).put("a").tombstone("b").read("a", Script.GAP, "b"),
+                        s -> s.topic(Trait.COMPACTED).put("a").tombstone("b").read("a")),
+                row(
+                        Rule.RETENTION,
+                        "an expired message stays",
+                        s -> s.retention(20).send("a", OK).pass(80).read("a"),
+                        s -> s.retention(20).send("a", OK).pass(120).read("a")),
+                row(
+                        Rule.PIPELINED_ORDER,
+                        "sends in flight are swapped",
+                        s -> s.topic(Trait.PIPELINED)
+                                .during(Type.FAULT, t -> t.sendPipelined("a", "b"))
+                                .read("b", "a"),
+                        s -> s.topic(Trait.PIPELINED).sendPipelined("a", "b").read("b", "a")),
+                row(
+                        Rule.AT_LEAST_ONCE,
+                        "the rest of a failed batch is acknowledged",
+                        s -> ordered(s).deliver("a", FAILED).deliver("a", OK).deliver("b", OK),
+                        s -> ordered(s).deliver("a", FAILED).deliver("a", OK)),
+                row(
+                        Rule.SHARE_OFFSETS,
+                        "a share consumer gets another offset",
+                        s -> s.subscribe(Trait.SHARE_GROUP).sendAt("a", 0).deliver("a", OK),
+                        s -> s.subscribe(Trait.SHARE_GROUP).sendAt("a", 1).deliver("a", OK)),
+                row(
+                        Rule.FILTERS,
+                        "a filter passes another tag",
+                        s -> filtered(s, "paid").deliver("a", OK),
+                        s -> filtered(s, "shipped").deliver("a", OK)),
+                row(
+                        Rule.AT_LEAST_ONCE,
+                        "a filter drops its own tag",
+                        s -> filtered(s, "shipped"),
+                        s -> filtered(s, "paid")),
+                row(
+                        Rule.LANES,
+                        "a lane gets a regular message",
+                        s -> s.send("a", OK).deliver("a", OK),
+                        s -> s.send("a", OK).deliverInLane("a", "canary")),
+                row(
+                        Rule.LANES,
+                        "a message bypasses its open lane",
+                        s -> inOpenLane(s).add(Type.FAULT, OK).deliver("b", OK),
+                        s -> inOpenLane(s).deliver("b", OK)),
+                row(
+                        Rule.ACCESS,
+                        "a revoked user receives",
+                        s -> s.send("a", UNKNOWN).revoke().pass(5).deliver("a", OK),
+                        s -> s.revoke().pass(5).send("a", UNKNOWN).deliver("a", OK)),
+                row(
+                        Rule.ACCESS,
+                        "a fault undoes a revocation",
+                        s -> s.revoke().add(Type.FAULT, OK).pass(5).send("a", OK),
+                        s -> s.revoke()
+                                .add(Type.FAULT, OK)
+                                .add(Type.IN_SYNC, OK)
+                                .pass(5)
+                                .send("a", OK)),
+                row(Rule.SCHEDULES, "a run is repeated", s -> s.scheduleRuns(1, 2, 3), s -> s.scheduleRuns(1, 2, 2, 3)),
+                row(
+                        Rule.SCHEDULES,
+                        "a run is skipped",
+                        s -> s.add(Type.CLOCK_JUMP, OK).scheduleRuns(1, 3),
+                        s -> s.scheduleRuns(1, 3)),
+                row(
+                        Rule.BURSTS,
+                        "a busy server reorders a producer",
+                        s -> s.burstOfTen("0-9"),
+                        s -> s.burstOfTen("0-2,6-9,3-5")),
+                row(
+                        Rule.BURSTS,
+                        "an election loses a part of a burst",
+                        s -> s.during(Type.ELECTION, t -> t.burstOfTen("0-2,6-9,3-9")),
+                        s -> s.during(Type.ELECTION, t -> t.burstOfTen("0-2,6-9"))),
+                row(
                         Rule.REPLICAS,
                         "replicas differ",
                         s -> s.value(Type.REPLICA, 7, OK).value(Type.REPLICA, 7, OK),
@@ -306,6 +409,22 @@ class RuleTest {
 
     private static Script ordered(Script script) {
         return script.subscribe(Trait.ORDERED).sendKeyed("a", OK).sendKeyed("b", OK);
+    }
+
+    private static Script sentAt(Script script, String first, String second) {
+        return script.send("a", OK)
+                .with(Type.DELIVER, "a", Field.SENT_AT, first)
+                .with(Type.DELIVER, "a", Field.SENT_AT, second);
+    }
+
+    private static Script filtered(Script script, String tag) {
+        return script.subscribeToTag("paid").with(Type.SEND, "a", Field.TAG, tag);
+    }
+
+    private static Script inOpenLane(Script script) {
+        return script.with(Type.SEND, "a", Field.LANE, "canary")
+                .deliverInLane("a", "canary")
+                .with(Type.SEND, "b", Field.LANE, "canary");
     }
 
     private static Script failedTwice(Script script) {

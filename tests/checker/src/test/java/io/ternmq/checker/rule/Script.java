@@ -2,13 +2,16 @@ package io.ternmq.checker.rule;
 
 import static io.ternmq.checker.history.Time.SECOND_MICROS;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -81,6 +84,62 @@ final class Script {
 
     Script send(String id, Outcome outcome) {
         return add(operation(Type.SEND).id(id), outcome);
+    }
+
+    Script with(Type type, String id, Field field, String value) {
+        return add(
+                operation(type).id(id).at(PARTITION, type == Type.SEND ? -1 : 0).fields(Map.of(field, value)),
+                Outcome.OK);
+    }
+
+    Script put(String id) {
+        return with(Type.SEND, id, Field.KEY, "key");
+    }
+
+    Script tombstone(String id) {
+        return add(operation(Type.SEND).id(id).fields(Map.of(Field.KEY, "key", Field.TOMBSTONE, "true")), Outcome.OK);
+    }
+
+    Script subscribeToTag(String tag) {
+        return add(
+                operation(Type.SUBSCRIBE).key(Trait.FROM_EARLIEST.name()).fields(Map.of(Field.TAG, tag)), Outcome.OK);
+    }
+
+    Script deliverInLane(String id, String lane) {
+        return add(operation(Type.DELIVER).id(id).key(lane).at(PARTITION, 0), Outcome.OK);
+    }
+
+    Script burstOfTen(String stored) {
+        return value(Type.BURST, 10, Outcome.OK).add(operation(Type.BURST_READ).key(stored), Outcome.OK);
+    }
+
+    Script revoke() {
+        return add(operation(Type.REVOKE).key("client"), Outcome.OK);
+    }
+
+    /** Sends with one key, which all begin before the first ends. */
+    Script sendPipelined(String... ids) {
+        long endMicros = nowMicros + STEP_MICROS;
+        for (String id : ids) {
+            operations.add(operation(Type.SEND).id(id).key("key").build(Outcome.OK, ++nowMicros, endMicros));
+        }
+        nowMicros = endMicros;
+        return this;
+    }
+
+    /** A schedule for every minute, and a final read after three minutes that finds the runs of these minutes. */
+    Script scheduleRuns(int... minutes) {
+        value(Type.SCHEDULE, 60 * SECOND_MICROS, Outcome.OK)
+                .pass(190)
+                .add(operation(Type.READ).value(1), Outcome.OK);
+        for (int minute : minutes) {
+            with(
+                    Type.TICK,
+                    "",
+                    Field.SCHEDULED_FOR,
+                    Instant.ofEpochSecond(60L * minute).toString());
+        }
+        return this;
     }
 
     Script sendSlowly(String id) {

@@ -25,6 +25,7 @@ final class StorageRules {
     static Stream<Violation> durability(History history) {
         return history.stream(Type.READ)
                 .filter(read -> read.isOk() && !history.hasTrait(read.topic(), Trait.RETAINED_UNTIL_CONSUMED))
+                .filter(read -> !history.hasTrait(read.topic(), Trait.COMPACTED))
                 .flatMap(read -> {
                     Set<String> ids = ids(history.results(read));
                     return history.ofTopic(Type.SEND, read.topic()).stream()
@@ -32,6 +33,15 @@ final class StorageRules {
                             .filter(send -> !mayBeRemoved(history, send, read))
                             .map(send -> Violation.of("an acknowledged message is missing", send, read));
                 });
+    }
+
+    /** A repeated id may be acknowledged for its first send. */
+    static Stream<Violation> quorum(History history) {
+        return history.stream(Type.NO_QUORUM)
+                .flatMap(period -> history.stream(Type.SEND, Type.PREPARE)
+                        .filter(send -> send.isOk() && send.endMicros() <= period.endMicros())
+                        .filter(send -> history.sendsOf(send.id()).get(0).startMicros() >= period.startMicros())
+                        .map(send -> Violation.of("a send was acknowledged without a quorum", period, send)));
     }
 
     static Set<String> ids(List<Operation> operations) {
@@ -124,6 +134,9 @@ final class StorageRules {
     }
 
     private static Stream<Violation> gaps(History history, Operation read) {
+        if (history.hasTrait(read.topic(), Trait.COMPACTED)) {
+            return Stream.empty();
+        }
         return history.results(read).stream().collect(groupingBy(Operation::partition)).values().stream()
                 .map(partition -> partition.stream()
                         .sorted(Comparator.comparingLong(Operation::offset))
@@ -150,21 +163,12 @@ final class StorageRules {
                 .filter(copies -> copies.size() > 1)
                 .filter(copies ->
                         history.ofMessage(Type.DEAD_LETTER, copies.get(0).id()).isEmpty())
-                .filter(copies -> !mayBeRetried(history, copies) && !mayPrecedeUpgrade(history, copies))
+                .filter(copies -> !mayBeRetried(history, copies))
                 .map(copies -> Violation.of(
                         "a message is stored twice",
                         history.sendsOf(copies.get(0).id()),
                         copies.get(0),
                         copies.get(1)));
-    }
-
-    /** In the released version, each shard detects duplicates on its own. */
-    private static boolean mayPrecedeUpgrade(History history, List<Operation> copies) {
-        return copies.stream().map(Operation::shard).distinct().count() == copies.size()
-                && history.stream(Type.FAULT)
-                        .filter(fault -> fault.key().equalsIgnoreCase("upgrade"))
-                        .anyMatch(upgrade -> history.sendsOf(copies.get(0).id()).stream()
-                                .anyMatch(send -> send.startMicros() < upgrade.endMicros()));
     }
 
     private static boolean mayBeRetried(History history, List<Operation> copies) {

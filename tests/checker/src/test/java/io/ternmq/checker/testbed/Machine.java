@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.client.Login;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -54,7 +56,7 @@ public final class Machine {
         this.log = testbed.output().resolve(name + ".log");
         this.recorder = testbed.recorder();
         this.faults = new FaultLibrary(testbed.library(), diskDirectory, address);
-        this.environment = testbed.environment();
+        this.environment = new ConcurrentHashMap<>(testbed.environment());
     }
 
     public String name() {
@@ -85,6 +87,11 @@ public final class Machine {
     /** Sets the command of the service's next start. */
     synchronized void install(List<String> newCommand) {
         command = List.copyOf(newCommand);
+    }
+
+    /** Makes later commands log in. */
+    void logIn(Login login) {
+        environment.putAll(Map.of("TERN_USER", login.user(), "TERN_SECRET", login.secret()));
     }
 
     /** For a service whose exits are no violation. */

@@ -33,6 +33,14 @@ public final class Network {
         return add(both);
     }
 
+    /** Resets each connection between the two sides at its next packet. */
+    public Cut reset(Collection<Machine> side, Collection<Machine> otherSide) {
+        String action = "tcp flags & rst == 0 reject with tcp reset";
+        List<String> both = links(side, otherSide, action);
+        both.addAll(links(otherSide, side, action));
+        return add(both);
+    }
+
     public Cut dropPercent(Collection<Machine> sources, Collection<Machine> destinations, int percent) {
         return add(links(sources, destinations, "numgen random mod 100 < " + percent + " drop"));
     }

@@ -11,6 +11,7 @@ import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public final class Procedures {
     }
 
     /** Copying logs is part of the procedure, and does not count as the recovery from it. */
-    private void awaitMembers() {
+    public void awaitMembers() {
         Testbed.insist("bring all members in sync", target::isInSync);
     }
 
@@ -83,16 +84,51 @@ public final class Procedures {
         awaitMembers();
     }
 
+    public void ensureSpare() {
+        if (members.containsAll(target.hosts())) {
+            resize();
+        }
+    }
+
+    /** Adds the spare machine while a member is down, and returns it. */
+    public Machine addSpare() {
+        Machine spare = target.hosts().stream()
+                .filter(host -> !members.contains(host))
+                .findFirst()
+                .orElseThrow();
+        members.add(spare);
+        spare.wipe();
+        target.join(spare);
+        spare.release();
+        Testbed.insist("add " + spare, () -> target.votesInEveryShard(spare));
+        return spare;
+    }
+
+    public boolean canAddShard() {
+        return target.layout().shards() < SHARDS_MAX;
+    }
+
+    /** Adds a shard, and keeps one node from becoming its first leader. */
+    public void addShardWithout(Machine absent, Machine contact) {
+        int shardCount = target.layout().shards() + 1;
+        absent.pause();
+        boolean isAdded = target.addShard(shardCount, contact);
+        absent.resume();
+        // A leader that has not seen the absent node yet rejects the request.
+        Testbed.insist("add a shard", () -> isAdded || target.addShard(shardCount, contact));
+        awaitMembers();
+    }
+
     /** Adds a shard while one node is about to crash. Does nothing if there are as many as a small machine can run. */
     public void addShard() {
         int shardCount = target.layout().shards() + 1;
-        if (shardCount > SHARDS_MAX) {
+        if (!canAddShard()) {
             return;
         }
         Machine victim = members.get(random.nextInt(members.size()));
         victim.setCrashPoint(1 + random.nextInt(60), random.nextBoolean());
         Testbed.insist("add a shard", () -> {
-            boolean isAdded = target.addShard(shardCount, random);
+            boolean isAdded = target.addShard(shardCount, members.get(random.nextInt(members.size())));
             victim.awaitCrashPoint(Duration.ZERO);
             return isAdded;
         });
@@ -223,12 +259,10 @@ public final class Procedures {
         members.forEach(Machine::kill);
         cut.heal();
         first.wipe();
+        List<Object> words = new ArrayList<>(List.of("restore", backups, "--data", first.data(), "--hold", "1s"));
+        target.keyFile().ifPresent(key -> words.addAll(List.of("--key", key)));
         repeatThroughCrashPoint(
-                first,
-                "restore",
-                20,
-                () -> target.tern(first, "restore", backups, "--data", first.data(), "--hold", "1s")
-                        .isPresent());
+                first, "restore", 20, () -> target.tern(first, words.toArray()).isPresent());
         foundAround(first);
     }
 

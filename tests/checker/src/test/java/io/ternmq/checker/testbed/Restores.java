@@ -3,13 +3,11 @@ package io.ternmq.checker.testbed;
 import io.ternmq.checker.client.AdminClient.Stored;
 import io.ternmq.checker.client.DataDirectory;
 import io.ternmq.checker.client.Loop;
-import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.client.RestClient;
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.HistoryReader;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
-import io.ternmq.checker.history.Payload;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.testbed.Backups.Backup;
@@ -84,10 +82,7 @@ public final class Restores {
             completion = run(point, options);
         }
         if (completion.isOk()) {
-            var client = new RestClient(
-                    new Rest(Duration.ofSeconds(7)),
-                    target.servers().stream().map(Machine::address).toList(),
-                    0);
+            RestClient client = target.restClient(target.servers());
             recordMessages(name, removal.topic(), Loop.untilResult(name, () -> client.read(name)));
         }
         record(Operation.of("operator", Type.RESTORE).key(name).topic(removal.topic()), point, completion);
@@ -185,11 +180,15 @@ public final class Restores {
 
     private void recordMessages(String key, String topic, List<Stored> messages) {
         for (Stored message : messages) {
+            if (message.isScheduled()) {
+                continue;
+            }
             testbed.recorder()
                     .record(Operation.of("operator", Type.RESTORED)
                             .key(key)
                             .topic(topic)
-                            .id(Payload.of(message.body()).id()));
+                            .id(message.id())
+                            .fields(message.fields()));
         }
     }
 

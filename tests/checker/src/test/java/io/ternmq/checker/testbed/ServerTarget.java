@@ -2,10 +2,14 @@ package io.ternmq.checker.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.ternmq.checker.client.KcatClient;
+import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Rest;
+import io.ternmq.checker.client.RestClient;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Type;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +31,7 @@ public final class ServerTarget implements Target {
     private static final int ZONES = 3;
     private static final int GROWN_NODES = 5;
     private static final int LAG_ENTRIES_MAX = 50;
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final JsonNode EMPTY = MissingNode.getInstance();
 
     private final Testbed testbed;
@@ -43,7 +48,17 @@ public final class ServerTarget implements Target {
     private final Optional<NodeCertificates> certificates;
     private final Machine operator;
     private final Backups backups;
-    private final Rest rest = new Rest(Duration.ofSeconds(2));
+    private final Optional<Administrator> administrator;
+    private volatile Optional<Login> login = Optional.empty();
+    private volatile Rest rest = new Rest(STATUS_TIMEOUT, login);
+
+    /**
+     * What a run needs of the servers.
+     *
+     * @param compaction within seconds, which also deletes the messages of topics without their own retention
+     * @param overload by a burst of a few megabytes
+     */
+    public record Needs(boolean users, boolean compaction, boolean overload) {}
 
     /**
      * @param replicas 0 for every node
@@ -64,6 +79,7 @@ public final class ServerTarget implements Target {
             Testbed testbed,
             Applications applications,
             Layout layout,
+            Needs needs,
             Version version,
             Version applicationVersion,
             Random random) {
@@ -77,13 +93,23 @@ public final class ServerTarget implements Target {
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
                 .toList();
         members.addAll(hosts.subList(0, layout.nodes()));
+        // A segment must hold one of librdkafka's batches.
+        boolean hasSmallSegments = (random.nextBoolean() || needs.compaction()) && !needs.overload();
         settings.addAll(List.of(
                 "mqtt.port=1883",
-                "log.segment-size=" + (random.nextBoolean() ? "256KiB" : "4MiB"),
+                "log.segment-size=" + (hasSmallSegments ? "256KiB" : "4MiB"),
                 "log.checkpoint-size=512KiB",
                 "transaction.timeout=3s",
                 "transaction.check-interval=5s",
                 "transaction.check-max=1000"));
+        if (needs.compaction()) {
+            settings.addAll(List.of("log.retention-time=2s", "log.retention-size=1MiB"));
+        }
+        if (needs.overload()) {
+            settings.add("memory.budget-size=24MiB");
+        }
+        administrator = needs.users() ? Optional.of(new Administrator(testbed)) : Optional.empty();
+        administrator.ifPresent(user -> settings.add("access.key-file=" + user.keyFile()));
         certificates = hosts.size() > 1 && random.nextInt(3) == 0
                 ? Optional.of(new NodeCertificates(testbed.scratch(), hosts))
                 : Optional.empty();
@@ -100,6 +126,9 @@ public final class ServerTarget implements Target {
             member.release();
         }
         Testbed.insist("start the servers", this::isInSync);
+        login = administrator.map(user -> user.create(members.get(0)));
+        login.ifPresent(user -> testbed.machines().forEach(machine -> machine.logIn(user)));
+        rest = new Rest(STATUS_TIMEOUT, login);
         if (hosts.size() > 1) {
             watchElections();
         }
@@ -109,6 +138,21 @@ public final class ServerTarget implements Target {
     /** Returns the addresses of all hosts, for a client. */
     String address() {
         return addresses(hosts);
+    }
+
+    RestClient restClient(List<Machine> nodes) {
+        return new RestClient(
+                new Rest(Duration.ofSeconds(7), login),
+                nodes.stream().map(Machine::address).toList(),
+                0);
+    }
+
+    KcatClient kcat() {
+        return new KcatClient(members.stream().map(Machine::address).toList(), login, testbed.scratch());
+    }
+
+    Optional<Path> keyFile() {
+        return administrator.map(Administrator::keyFile);
     }
 
     private void watchElections() {
@@ -216,9 +260,8 @@ public final class ServerTarget implements Target {
         return tern(member, words.toArray()).isPresent();
     }
 
-    /** Asks a random member once to add a shard. */
-    boolean addShard(int shardCount, Random random) {
-        Machine member = members.get(random.nextInt(members.size()));
+    /** Asks the member once to add a shard. */
+    boolean addShard(int shardCount, Machine member) {
         boolean isAdded = tern(
                         member, "cluster", "add-shard", "--shards", shardCount, "--connect", brokerAddress(member))
                 .isPresent();
@@ -342,6 +385,16 @@ public final class ServerTarget implements Target {
                 .toList();
     }
 
+    boolean votesInEveryShard(Machine machine) {
+        return IntStream.range(0, layout.shards())
+                        .allMatch(shard -> votes(replicas(shard).getOrDefault(machine, EMPTY)))
+                && responds(machine);
+    }
+
+    private static boolean votes(JsonNode replica) {
+        return replica.path("role").asText().matches("leader|follower");
+    }
+
     private Map<Machine, JsonNode> replicas(int shard) {
         String query = layout.shards() == 1 ? "" : "?broker=broker-a" + (shard == 0 ? "" : "-shard-" + shard);
         Map<Machine, JsonNode> replicas = new HashMap<>();
@@ -385,8 +438,8 @@ public final class ServerTarget implements Target {
         return isComplete
                 && members.containsAll(replicas.keySet())
                 && replicas.values().stream()
-                        .allMatch(replica -> replica.path("role").asText().matches("leader|follower")
-                                && replica.path("behind").asLong(Long.MAX_VALUE) < LAG_ENTRIES_MAX);
+                        .allMatch(replica ->
+                                votes(replica) && replica.path("behind").asLong(Long.MAX_VALUE) < LAG_ENTRIES_MAX);
     }
 
     @Override

@@ -2,20 +2,24 @@ package io.ternmq.checker.workload;
 
 import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Client;
-import io.ternmq.checker.client.Client.Outgoing;
 import io.ternmq.checker.client.Client.Receipt;
 import io.ternmq.checker.client.Loop;
+import io.ternmq.checker.client.Outgoing;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Payload;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 
 /** One thread of an application, which invokes operations and records them. Not thread-safe. */
 final class Actor {
@@ -91,8 +95,11 @@ final class Actor {
         return Outcome.OK;
     }
 
-    static Outgoing plain(String topic, Payload payload) {
-        return new Outgoing(topic, null, payload.body(), "", Duration.ZERO);
+    /** Returns the fields that this actor's client sends. */
+    Map<Field, String> fieldsOf(Outgoing message) {
+        Map<Field, String> fields = new EnumMap<>(message.fields());
+        fields.keySet().retainAll(client.fields());
+        return fields;
     }
 
     Operation.Builder sendOf(Payload payload, Outgoing message) {
@@ -100,11 +107,12 @@ final class Actor {
                 .topic(message.topic())
                 .id(payload.id())
                 .key(message.orderingKey())
+                .fields(fieldsOf(message))
                 .value(Time.micros(message.delay()));
     }
 
     Optional<Receipt> send(String topic, Payload payload) {
-        return send(payload, plain(topic, payload));
+        return send(payload, Outgoing.of(topic, payload));
     }
 
     Optional<Receipt> send(Payload payload, Outgoing message) {
@@ -114,6 +122,42 @@ final class Actor {
             send.at(receipt.partition(), receipt.offset());
             return receipt;
         });
+    }
+
+    private Recorder.Call invokeSend(Outgoing message) {
+        return recorder.invoke(sendOf(Payload.of(message.body()), message));
+    }
+
+    private static void complete(Recorder.Call call, Receipt receipt) {
+        call.operation().at(receipt.partition(), receipt.offset());
+        call.complete(Outcome.OK);
+    }
+
+    void sendBatch(List<Outgoing> messages) {
+        List<Recorder.Call> calls = messages.stream().map(this::invokeSend).toList();
+        try {
+            List<Receipt> receipts = client.sendBatch(messages);
+            for (int i = 0; i < calls.size(); i++) {
+                complete(calls.get(i), receipts.get(i));
+            }
+        } catch (Exception e) {
+            calls.forEach(call -> call.complete(client.outcomeOf(e), e));
+        }
+    }
+
+    /** Starts all sends, and then waits for them. */
+    void sendAsync(List<Outgoing> messages) {
+        List<CompletableFuture<?>> sends = new ArrayList<>();
+        for (Outgoing message : messages) {
+            Recorder.Call call = invokeSend(message);
+            sends.add(client.sendAsync(message)
+                    .thenAccept(receipt -> complete(call, receipt))
+                    .exceptionally(failure -> {
+                        call.complete(client.outcomeOf(failure), failure);
+                        return null;
+                    }));
+        }
+        sends.forEach(CompletableFuture::join);
     }
 
     void findEnd(String topic, Callable<Receipt> finder) {
@@ -129,10 +173,11 @@ final class Actor {
         String key = nextId();
         return invoke(operation(Type.READ).topic(topic).key(key).value(isFinal ? 1 : 0), () -> {
                     for (AdminClient.Stored stored : reader.call()) {
-                        recorder.record(operation(Type.STORED)
+                        recorder.record(operation(stored.isScheduled() ? Type.TICK : Type.STORED)
                                 .topic(topic)
                                 .key(key)
-                                .id(Payload.of(stored.body()).id())
+                                .id(stored.id())
+                                .fields(stored.fields())
                                 .at(stored.partition(), stored.offset())
                                 .value(stored.storedAtMs()));
                     }

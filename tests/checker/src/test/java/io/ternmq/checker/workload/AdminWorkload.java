@@ -8,9 +8,8 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 
 /**
  * Fills, purges, deletes and recreates a topic, and changes a group. A change with an unknown outcome could excuse any
@@ -23,14 +22,14 @@ final class AdminWorkload {
     private final Actor actor;
     private final AdminClient client;
     private final Actor bystander;
-    private final BooleanSupplier mayDelete;
+    private final Set<Workload> workloads;
     /** Taken in turn, so that a stale copy of a deletion has time to arrive before a topic is read again. */
     private final Queue<String> names = new ArrayDeque<>();
 
     /** @param bystander also sends, through a client that may have cached the topic before it was recreated */
-    AdminWorkload(Actor actor, AdminClient client, Client bystander, BooleanSupplier mayDelete) {
+    AdminWorkload(Actor actor, AdminClient client, Client bystander, Set<Workload> workloads) {
         this.bystander = actor.through(bystander);
-        this.mayDelete = mayDelete;
+        this.workloads = workloads;
         this.actor = actor;
         this.client = client;
     }
@@ -41,7 +40,8 @@ final class AdminWorkload {
         if (!isNew) {
             read(name);
         }
-        if (!(isNew ? create(name) : empty(name)) || configure(name) == Outcome.UNKNOWN) {
+        if (!(isNew ? create(name) : empty(name))
+                || (workloads.contains(Workload.GROUP_SETTINGS) && configure(name) == Outcome.UNKNOWN)) {
             return;
         }
         for (int i = 0; i < SENDS; i++) {
@@ -60,13 +60,17 @@ final class AdminWorkload {
 
     private boolean create(String name) {
         Operation.Builder create = actor.operation(Type.CREATE_TOPIC).topic(name);
-        return actor.change(create, () -> client.createTopic(name, Map.of())) == Outcome.OK;
+        return actor.change(create, () -> client.createTopic(name, Topics.keepingAll(workloads))) == Outcome.OK;
     }
 
     /** Returns whether the topic exists, with a known content. */
     private boolean empty(String name) {
-        if (actor.random.nextInt(3) == 0 || !mayDelete.getAsBoolean()) {
+        boolean deletes = workloads.contains(Workload.DELETIONS);
+        if (workloads.contains(Workload.PURGES) && (!deletes || actor.random.nextInt(3) == 0)) {
             return actor.change(actor.operation(Type.PURGE).topic(name), () -> client.purge(name)) != Outcome.UNKNOWN;
+        }
+        if (!deletes) {
+            return true;
         }
         Outcome deletion = actor.change(actor.operation(Type.DELETE_TOPIC).topic(name), () -> client.deleteTopic(name));
         return deletion == Outcome.FAILED || (deletion == Outcome.OK && create(name));

@@ -8,11 +8,14 @@ import io.ternmq.checker.client.Client.Feature;
 import io.ternmq.checker.client.GrpcClient;
 import io.ternmq.checker.client.JavaClient;
 import io.ternmq.checker.client.KafkaClient;
+import io.ternmq.checker.client.KcatClient;
+import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Loop;
 import io.ternmq.checker.client.MqttClient;
 import io.ternmq.checker.client.RemotingClient;
 import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.client.RestClient;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
@@ -24,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -31,7 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A process that runs all workloads until it is killed. The first application uses only the Java API, and may be killed
+ * A process that runs the workloads until it is killed. The first application uses only the Java API, and may be killed
  * and restarted at any time. The second one shares its groups, and adds the other protocols.
  */
 public final class Application {
@@ -39,6 +44,7 @@ public final class Application {
     private final Recorder recorder;
     private final Topics topics;
     private final TransactionWorkload transactions;
+    private final Optional<Login> login;
     private final JavaClient java;
     private final String incarnation = Long.toString(Time.nowMicros() / 1_000, Character.MAX_RADIX);
     private final AtomicInteger actorCount = new AtomicInteger();
@@ -58,7 +64,7 @@ public final class Application {
             long seed,
             String address,
             List<String> hosts,
-            Set<Protocol> protocols,
+            Set<Workload> workloads,
             int loadPercent) {
 
         public String name() {
@@ -73,7 +79,7 @@ public final class Application {
                     Long.toString(seed),
                     address,
                     String.join(",", hosts),
-                    protocols.stream().map(Protocol::name).collect(Collectors.joining(",")),
+                    workloads.stream().map(Workload::name).collect(Collectors.joining(",")),
                     Integer.toString(loadPercent));
         }
 
@@ -85,8 +91,9 @@ public final class Application {
                     arguments[3],
                     List.of(arguments[4].split(",", -1)),
                     Stream.of(arguments[5].split(",", -1))
-                            .map(Protocol::valueOf)
-                            .collect(toCollection(() -> EnumSet.noneOf(Protocol.class))),
+                            .filter(name -> !name.isEmpty())
+                            .map(Workload::valueOf)
+                            .collect(toCollection(() -> EnumSet.noneOf(Workload.class))),
                     Integer.parseInt(arguments[6]));
         }
     }
@@ -94,9 +101,23 @@ public final class Application {
     private Application(Settings settings) throws IOException {
         this.settings = settings;
         recorder = new Recorder(settings.directory(), settings.name());
-        topics = new Topics(settings.protocols());
+        topics = new Topics(settings.workloads());
         transactions = new TransactionWorkload(settings.name(), recorder);
-        java = new JavaClient(settings.address(), transactions);
+        login = Login.load(settings.directory());
+        java = new JavaClient(settings.address(), engineSettings(), login, transactions);
+    }
+
+    private Map<String, String> engineSettings() {
+        if (settings.address().startsWith("file:")) {
+            return has(Workload.COMPACTION)
+                    ? Map.of("segment.size", "1MiB", "retention.time", "2s", "retention.size", "1MiB")
+                    : Map.of("segment.size", "1MiB");
+        }
+        return settings.address().startsWith("jdbc:") ? Map.of("beat", "2s") : Map.of();
+    }
+
+    private boolean has(Workload workload) {
+        return settings.workloads().contains(workload);
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -120,8 +141,7 @@ public final class Application {
 
     private void start() {
         boolean isFirst = settings.number() == 1;
-        var database =
-                settings.address().startsWith("jdbc:") ? new DatabaseWorkload(settings.address(), java.api()) : null;
+        var database = has(Workload.OUTBOX) ? new DatabaseWorkload(settings.address(), java.api()) : null;
         if (isFirst && !Phase.CREATED.hasBegun(settings.directory())) {
             topics.create(actor("setup", java), java);
             if (database != null) {
@@ -131,7 +151,7 @@ public final class Application {
         }
         await(Phase.CREATED);
         startCommon(Protocol.JAVA, java);
-        startJavaOnly();
+        settings.workloads().forEach(this::startInBoth);
         if (database != null) {
             Member member =
                     member(Topics.group(DatabaseWorkload.BOOKED, Topics.PLAIN, Trait.FROM_EARLIEST, Trait.IDEMPOTENT));
@@ -139,45 +159,64 @@ public final class Application {
             repeat("outbox", java, 500, database::place);
         }
         if (isFirst) {
-            startOperator();
+            startAdministrator("admin-java", java);
+            settings.workloads().forEach(this::startInFirst);
         } else {
-            settings.protocols().stream()
-                    .filter(protocol -> protocol != Protocol.JAVA && protocol != Protocol.KAFKA)
+            Protocol.of(settings.workloads()).stream()
+                    .filter(protocol -> protocol != Protocol.JAVA)
                     .forEach(this::start);
-            if (settings.protocols().contains(Protocol.KAFKA)) {
-                new Thread(this::startKafka, "kafka").start();
-            }
+            settings.workloads().forEach(this::startInSecond);
         }
         recorder.record(Operation.of(settings.name(), Type.STARTED));
         if (isFirst) {
             await(Phase.READING);
             startFinalReads(database);
         }
+        Time.letPass(Duration.ofDays(1)); // the consumers may have only daemon threads
     }
 
     private void await(Phase phase) {
         boolean unused = Time.await(Duration.ofDays(1), () -> phase.hasBegun(settings.directory()));
     }
 
-    /** The released version does not serve Kafka's clients. */
-    private void startKafka() {
-        await(Phase.UPGRADED);
-        start(Protocol.KAFKA);
+    private void afterUpgrade(Runnable start) {
+        if (Phase.UPGRADED.hasBegun(settings.directory())) {
+            start.run();
+            return;
+        }
+        Runnable later = () -> {
+            await(Phase.UPGRADED);
+            start.run();
+        };
+        new Thread(later, "after the upgrade").start();
+    }
+
+    private Rest rest() {
+        return new Rest(Duration.ofSeconds(7), login);
+    }
+
+    private KcatClient kcat() {
+        return new KcatClient(settings.hosts(), login, settings.directory());
     }
 
     private void start(Protocol protocol) {
         List<String> hosts = settings.hosts();
-        var rest = protocol == Protocol.HTTP ? new Rest(Duration.ofSeconds(7)) : null;
+        var rest = protocol == Protocol.HTTP ? rest() : null;
         Client client = Loop.untilResult(protocol.name(), () -> switch (protocol) {
             case JAVA -> java;
-            case REMOTING -> new RemotingClient(hosts, transactions);
-            case GRPC -> new GrpcClient(hosts, List.of(Topics.PLAIN, Topics.TRANSACTIONS), transactions);
+            case REMOTING -> new RemotingClient(hosts, login, transactions);
+            case GRPC ->
+                new GrpcClient(
+                        hosts,
+                        login,
+                        has(Workload.TRANSACTIONS) ? List.of(Topics.PLAIN, Topics.TRANSACTIONS) : List.of(Topics.PLAIN),
+                        transactions);
             case HTTP -> new RestClient(rest, hosts, 0);
-            case MQTT -> new MqttClient(hosts);
-            case KAFKA -> new KafkaClient(hosts);
+            case MQTT -> new MqttClient(hosts, login);
+            case KAFKA -> new KafkaClient(hosts, login);
         });
         startCommon(protocol, client);
-        if (client instanceof KafkaClient kafka) {
+        if (client instanceof KafkaClient kafka && has(Workload.BULK)) {
             repeat(
                     "end-offsets",
                     client,
@@ -194,70 +233,162 @@ public final class Application {
     private void startCommon(Protocol protocol, Client client) {
         subscribe(client, Topics.plain(protocol));
         repeat(protocol.name("plain"), client, 1_500, actor -> Senders.plain(actor, Topics.PLAIN));
-        Group ordered = Topics.ordered(protocol);
-        subscribe(client, ordered);
-        repeat(protocol.name("ordered"), client, 700, actor -> Senders.ordered(actor, ordered.topic()));
-        repeat(protocol.name("delayed"), client, 1_500, Senders::delayed);
+        if (has(Workload.ORDERED)) {
+            Group ordered = Topics.ordered(protocol);
+            subscribe(client, ordered);
+            repeat(protocol.name("ordered"), client, 700, actor -> Senders.ordered(actor, ordered.topic()));
+        }
+        if (has(Workload.DELAYS)) {
+            repeat(
+                    protocol.name("delayed"),
+                    client,
+                    1_500,
+                    actor -> Senders.delayed(actor, has(Workload.CANCELLATIONS)));
+        }
         Set<Feature> features = client.features();
-        if (features.contains(Feature.RETRIES)) {
+        if (has(Workload.RETRIES) && features.contains(Feature.RETRIES)) {
             Group failing = Topics.failing(protocol);
             subscribe(client, failing);
             repeat(protocol.name("failing"), client, 2_500, actor -> Senders.failing(actor, failing.topic()));
         }
-        if (features.contains(Feature.TRANSACTIONS)) {
+        if (has(Workload.TRANSACTIONS) && features.contains(Feature.TRANSACTIONS)) {
             repeat(protocol.name("transactions"), client, 1_200, transactions::step);
         }
-        if (features.contains(Feature.MESSAGE_IDS)) {
+        if (has(Workload.DEDUPLICATION) && features.contains(Feature.MESSAGE_IDS)) {
             repeat(protocol.name("deduplicated"), client, 1_500, Senders::deduplicated);
+        }
+        if (has(Workload.FILTERS) && features.contains(Feature.FILTERS)) {
+            subscribe(client, Topics.filtered(protocol, Field.TAG, "paid"));
         }
     }
 
-    private void startJavaOnly() {
-        repeat("bulk", java, 120, Senders::bulk);
-        repeat("until-consumed", java, 1_000, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
-        repeat("repartitioned", java, 400, actor -> Senders.ordered(actor, Topics.REPARTITIONED));
-        subscribe(java, Topics.repartitioned());
-        repeat("prioritized", java, 700, Senders::prioritized);
-        for (String topic : List.of(
-                Topics.BULK,
-                Topics.DELAYED,
-                Topics.TRANSACTIONS,
-                Topics.DEDUPLICATED,
-                Topics.UNTIL_CONSUMED,
-                Topics.PRIORITIZED)) {
-            subscribe(java, Topics.group(topic + "-consumer", topic, Trait.FROM_EARLIEST));
+    private void startInBoth(Workload workload) {
+        switch (workload) {
+            case DELAYS -> consume(Topics.DELAYED);
+            case TRANSACTIONS -> consume(Topics.TRANSACTIONS);
+            case DEDUPLICATION -> consume(Topics.DEDUPLICATED);
+            case BULK -> {
+                repeat("bulk", java, 120, Senders::bulk);
+                consume(Topics.BULK);
+            }
+            case RETENTION -> {
+                repeat("until-consumed", java, 1_000, actor -> Senders.plain(actor, Topics.UNTIL_CONSUMED));
+                consume(Topics.UNTIL_CONSUMED);
+            }
+            case PRIORITIES -> {
+                repeat("prioritized", java, 700, Senders::prioritized);
+                consume(Topics.PRIORITIZED);
+            }
+            case PARTITION_COUNTS -> {
+                repeat("repartitioned", java, 400, actor -> Senders.ordered(actor, Topics.REPARTITIONED));
+                subscribe(java, Topics.repartitioned());
+            }
+            case FILTERS -> {
+                repeat("filtered", java, 500, actor -> Senders.plain(actor, Topics.FILTERED));
+                subscribe(java, Topics.filtered(Protocol.JAVA, Field.REGION, "north"));
+            }
+            case COMPACTION ->
+                repeat(
+                        "compacted",
+                        java,
+                        settings.address().startsWith("file:") ? 40 : 200,
+                        new CompactionWorkload()::step);
+            case BATCH_HANDLERS -> afterUpgrade(this::startBatchHandler);
+            case LANES -> startLanes();
+            case RECEIVERS -> startReceiver();
+            case BROADCAST -> startBroadcast();
+            default -> {}
         }
+    }
+
+    private void startInFirst(Workload workload) {
+        switch (workload) {
+            case RETENTION ->
+                repeat("expiring", java, 1_000, actor -> {
+                    Senders.plain(actor, Topics.EXPIRING);
+                    boolean unused = actor.random.nextInt(4) == 0
+                            && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
+                });
+            case PARTITION_COUNTS ->
+                repeat(
+                        "partition-count",
+                        java,
+                        8_000,
+                        actor -> PartitionCountWorkload.step(actor, java.api().admin()));
+            case RETRIES -> {
+                Actor operator = actor("operator", java);
+                Loop.forever("dead letters", () -> {
+                    Time.letPass(Duration.ofSeconds(2));
+                    topics.failingGroups().forEach(group -> DeadLetterWorkload.step(operator, java.api(), group));
+                });
+            }
+            default -> {}
+        }
+    }
+
+    private void startInSecond(Workload workload) {
+        switch (workload) {
+            case USERS -> {
+                var admin = new RestClient(rest(), settings.hosts(), 0);
+                repeat("users", admin, 700, new UserWorkload(admin, settings.address())::step);
+            }
+            case SHARE_GROUPS -> startShareGroup();
+            case LIBRDKAFKA -> startLibrdkafka();
+
+            default -> {}
+        }
+    }
+
+    private void consume(String topic) {
+        subscribe(java, Topics.group(topic + "-consumer", topic, Trait.FROM_EARLIEST));
+    }
+
+    private void startBatchHandler() {
+        Member member = member(Topics.batches());
+        Loop.untilDone(member.group(), () -> java.subscribeToBatches(member));
+        repeat("series", java, 2_000, Senders::series);
+    }
+
+    private void startLanes() {
+        Group group = Topics.group(Topics.LANES, Topics.LANES, Trait.FROM_EARLIEST);
+        var canary = new Member(settings.name(), recorder, group, Duration.ZERO, Topics.LANE);
+        Loop.untilDone(group.name(), () -> java.subscribe(canary));
+        subscribe(java, group);
+        repeat("lanes", java, 500, Senders::inLanes);
+    }
+
+    private void startReceiver() {
         Group receivers = Topics.group("plain-receiver", Topics.PLAIN, Trait.FROM_EARLIEST);
         var receiver = new Member(settings.name(), recorder, receivers, JavaClient.LEASE);
         Loop.untilDone(receivers.name(), () -> java.receive(receiver));
+    }
+
+    private void startBroadcast() {
         Member broadcast = member(Topics.group("broadcast-" + settings.name(), Topics.PLAIN, Trait.FROM_EARLIEST));
         Path offsets = settings.directory().resolve(settings.name() + ".offsets");
         Loop.untilDone(broadcast.group(), () -> java.broadcast(broadcast, offsets));
     }
 
-    private void startAdministrator(String name, AdminClient client) {
-        var workload = new AdminWorkload(
-                actor(name, client), client, java, () -> Phase.UPGRADED.hasBegun(settings.directory()));
-        repeat(name + "-pace", client, 1_000, unused -> workload.step());
+    private void startShareGroup() {
+        var kafka = new KafkaClient(settings.hosts(), login);
+        for (int i = 0; i < 2; i++) {
+            kafka.share(new Member(settings.name(), recorder, Topics.shared(), KafkaClient.SHARE_LEASE));
+        }
+        repeat("shared", kafka, 400, actor -> Senders.retried(actor, Topics.SHARED));
     }
 
-    private void startOperator() {
-        startAdministrator("admin-java", java);
-        repeat("expiring", java, 1_000, actor -> {
-            Senders.plain(actor, Topics.EXPIRING);
-            boolean unused = actor.random.nextInt(4) == 0
-                    && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
-        });
-        repeat("partition-count", java, 8_000, actor -> {
-            if (Phase.UPGRADED.hasBegun(settings.directory())) { // the released version lets messages overtake
-                PartitionCountWorkload.step(actor, java.api().admin());
-            }
-        });
-        Actor operator = actor("operator", java);
-        Loop.forever("dead letters", () -> {
-            Time.letPass(Duration.ofSeconds(2));
-            topics.failingGroups().forEach(group -> DeadLetterWorkload.step(operator, java.api(), group));
-        });
+    /** With its defaults, the consumer waits a minute for a lost response. */
+    private void startLibrdkafka() {
+        recorder.record(Operation.of(settings.name(), Type.UNTIMED).group(Topics.LIBRDKAFKA));
+        subscribe(kcat(), Topics.group(Topics.LIBRDKAFKA, Topics.LIBRDKAFKA, Trait.FROM_EARLIEST));
+        repeat("librdkafka", kcat(), 1_500, Senders::pipelined);
+    }
+
+    private void startAdministrator(String name, AdminClient client) {
+        if (has(Workload.PURGES) || has(Workload.DELETIONS) || has(Workload.GROUP_SETTINGS)) {
+            var workload = new AdminWorkload(actor(name, client), client, java, settings.workloads());
+            repeat(name + "-pace", client, 1_000, unused -> workload.step());
+        }
     }
 
     private void startFinalReads(DatabaseWorkload database) {

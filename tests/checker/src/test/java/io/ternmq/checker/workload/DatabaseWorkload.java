@@ -1,11 +1,11 @@
 package io.ternmq.checker.workload;
 
-import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.JavaClient;
+import io.ternmq.checker.client.Outgoing;
 import io.ternmq.checker.client.Subscriber;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Payload;
@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The outbox and the idempotent consumer of {@code docs/recipes.md}. Thread-safe. */
 final class DatabaseWorkload {
@@ -50,16 +51,18 @@ final class DatabaseWorkload {
     /** Some transactions stay open for seconds, which must delay nobody else. */
     void place(Actor actor) {
         Payload payload = actor.payload(Payload.Plan.SUCCEED);
+        Outgoing message = Outgoing.of(Topics.PLAIN, payload);
         Recorder.Call call = actor.recorder()
                 .invoke(actor.operation(Type.JOINED_SEND)
                         .topic(Topics.PLAIN)
                         .key(PLACED)
+                        .fields(actor.fieldsOf(message))
                         .id(payload.id()));
         Outcome ifThrown = Outcome.FAILED;
         try {
             Connection connection = connection();
             insert(connection, PLACED, payload.id());
-            mq.joining(connection).send(Message.to(Topics.PLAIN).body(payload.body()));
+            mq.joining(connection).send(JavaClient.message(message));
             if (actor.random.nextInt(20) == 0) {
                 Time.letPass(Duration.ofSeconds(4));
             }
@@ -107,7 +110,7 @@ final class DatabaseWorkload {
                 ResultSet result = statement.executeQuery("SELECT id FROM " + table)) {
             while (result.next()) {
                 rows.add(new AdminClient.Stored(
-                        new Payload(result.getString(1), Payload.Plan.SUCCEED).body(), "", -1, 0));
+                        new Payload(result.getString(1), Payload.Plan.SUCCEED).body(), "", -1, 0, Map.of()));
             }
         }
         return rows;

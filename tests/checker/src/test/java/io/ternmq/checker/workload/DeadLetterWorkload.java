@@ -4,6 +4,7 @@ import io.ternmq.DeadLetter;
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.MessageSelection;
 import io.ternmq.TernMQ;
+import io.ternmq.checker.client.JavaClient;
 import io.ternmq.checker.history.Payload;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.workload.Member.Group;
@@ -27,6 +28,7 @@ final class DeadLetterWorkload {
                             .topic(group.topic())
                             .group(group.name())
                             .id(id)
+                            .fields(JavaClient.fieldsOf(letter.message()))
                             .value(group.attempts()));
             queue.retry(letter.handle(), message -> message.body(new Payload(id, Payload.Plan.SUCCEED).body()));
         }

@@ -1,6 +1,7 @@
 package io.ternmq.checker.workload;
 
 import io.ternmq.checker.client.Subscriber;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Payload;
@@ -9,6 +10,7 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,19 +21,32 @@ final class Member implements Subscriber {
     private final String process;
     private final Recorder recorder;
     private final Group group;
+    private final String lane;
     private final boolean abandons;
     private final Set<String> refusedOnce = ConcurrentHashMap.newKeySet();
 
     /** A consumer group. */
-    record Group(String name, String topic, int attempts, Set<Trait> traits) {}
+    record Group(String name, String topic, int attempts, Set<Trait> traits, Map<Field, String> filter) {
+        Group(String name, String topic, int attempts, Set<Trait> traits) {
+            this(name, topic, attempts, traits, Map.of());
+        }
+    }
 
     /** @param lease zero if the client renews leases */
     Member(String process, Recorder recorder, Group group, Duration lease) {
+        this(process, recorder, group, lease, "");
+    }
+
+    Member(String process, Recorder recorder, Group group, Duration lease, String lane) {
+        this.lane = lane;
         this.process = process;
         this.recorder = recorder;
         this.group = group;
         this.abandons = !lease.isZero() && group.topic().equals(Topics.PLAIN);
-        recorder.record(operation(Type.SUBSCRIBE).key(Trait.key(group.traits())).value(Time.micros(lease)));
+        recorder.record(operation(Type.SUBSCRIBE)
+                .key(Trait.key(group.traits()))
+                .fields(group.filter())
+                .value(Time.micros(lease)));
     }
 
     private Operation.Builder operation(Type type) {
@@ -58,6 +73,16 @@ final class Member implements Subscriber {
     }
 
     @Override
+    public Map<Field, String> filter() {
+        return group.filter();
+    }
+
+    @Override
+    public String lane() {
+        return lane;
+    }
+
+    @Override
     public int attempts() {
         return group.attempts();
     }
@@ -66,7 +91,10 @@ final class Member implements Subscriber {
     public Outcome handle(Delivery delivery) {
         Payload payload = Payload.of(delivery.body());
         Outcome outcome = outcome(payload);
-        recorder.record(operation(Type.DELIVER, payload, delivery), outcome, delivery.requestedMicros());
+        recorder.record(
+                operation(Type.DELIVER, payload, delivery).key(lane).fields(delivery.fields()),
+                outcome,
+                delivery.requestedMicros());
         return outcome;
     }
 

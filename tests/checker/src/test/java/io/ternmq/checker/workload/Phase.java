@@ -9,7 +9,7 @@ import java.nio.file.Path;
 public enum Phase {
     /** The first application has created the topics and groups. */
     CREATED,
-    /** No process runs the released version, in which recreating a topic can lose messages. */
+    /** No process runs the released version, which loses the rest of a failed batch on a database. */
     UPGRADED,
     /** Senders stop. Consumers go on. */
     DRAINING,

@@ -1,7 +1,13 @@
 package io.ternmq.checker.workload;
 
+import io.ternmq.Admin;
+import io.ternmq.GroupSettings;
+import io.ternmq.Message;
+import io.ternmq.Schedule;
 import io.ternmq.checker.client.JavaClient;
+import io.ternmq.checker.client.KafkaClient;
 import io.ternmq.checker.client.Loop;
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
@@ -9,7 +15,7 @@ import io.ternmq.checker.workload.Member.Group;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,24 +34,64 @@ final class Topics {
     static final String EXPIRING = "expiring";
     static final String REPARTITIONED = "repartitioned";
     static final String PRIORITIZED = "prioritized";
+    static final String BATCHES = "batches";
+    static final String COMPACTED = "compacted";
+    static final String SCHEDULED = "scheduled";
+    static final String FILTERED = "filtered";
+    static final String LANES = "lanes";
+    static final String SHARED = "shared";
+    static final String LIBRDKAFKA = "librdkafka";
+
+    static final String LANE = "canary";
 
     static final int FEW_ATTEMPTS = 3;
     private static final int MANY_ATTEMPTS = 1_000;
     private static final Duration RETENTION = Duration.ofSeconds(20);
 
-    private final Set<Protocol> protocols;
+    private final Set<Workload> workloads;
+    private final List<Protocol> protocols;
 
-    Topics(Set<Protocol> protocols) {
-        this.protocols = protocols;
+    Topics(Set<Workload> workloads) {
+        this.workloads = workloads;
+        protocols = Protocol.of(workloads);
     }
 
-    /** Returns the topics that keep all their messages. */
+    private List<String> all() {
+        return Stream.concat(Stream.of(PLAIN), workloads.stream().flatMap(this::topicsOf))
+                .toList();
+    }
+
+    private Stream<String> topicsOf(Workload workload) {
+        return switch (workload) {
+            case ORDERED -> protocols.stream().map(protocol -> ordered(protocol).topic());
+            case RETRIES -> failingGroups().stream().map(Group::topic);
+            case DELAYS -> Stream.of(DELAYED);
+            case TRANSACTIONS -> Stream.of(TRANSACTIONS);
+            case DEDUPLICATION -> Stream.of(DEDUPLICATED);
+            case FILTERS -> Stream.of(FILTERED);
+            case PARTITION_COUNTS -> Stream.of(REPARTITIONED);
+            case BULK -> Stream.of(BULK);
+            case PRIORITIES -> Stream.of(PRIORITIZED);
+            case BATCH_HANDLERS -> Stream.of(BATCHES);
+            case RETENTION -> Stream.of(EXPIRING, UNTIL_CONSUMED);
+            case COMPACTION -> Stream.of(COMPACTED);
+            case SCHEDULES -> Stream.of(SCHEDULED);
+            case LANES -> Stream.of(LANES);
+            case SHARE_GROUPS -> Stream.of(SHARED);
+            case LIBRDKAFKA -> Stream.of(LIBRDKAFKA);
+
+            default -> Stream.empty();
+        };
+    }
+
+    /** Returns the topics that are read at the end.  */
     List<String> permanent() {
-        var topics =
-                new ArrayList<>(List.of(PLAIN, BULK, DELAYED, TRANSACTIONS, DEDUPLICATED, REPARTITIONED, PRIORITIZED));
-        protocols.forEach(protocol -> topics.add(ordered(protocol).topic()));
-        failingGroups().forEach(group -> topics.add(group.topic()));
-        return topics;
+        return all().stream().filter(topic -> !topic.equals(UNTIL_CONSUMED)).toList();
+    }
+
+    /** Returns the attributes of a topic whose messages outlast the run. */
+    static Map<String, String> keepingAll(Set<Workload> workloads) {
+        return workloads.contains(Workload.COMPACTION) ? Map.of("retention.time", "forever") : Map.of();
     }
 
     List<Group> failingGroups() {
@@ -73,6 +119,18 @@ final class Topics {
         return group(REPARTITIONED, REPARTITIONED, Trait.FROM_EARLIEST, Trait.ORDERED);
     }
 
+    static Group batches() {
+        return group(BATCHES, BATCHES, Trait.FROM_EARLIEST, Trait.ORDERED);
+    }
+
+    static Group shared() {
+        return group(SHARED, SHARED, Trait.FROM_EARLIEST, Trait.SHARE_GROUP);
+    }
+
+    static Group filtered(Protocol protocol, Field field, String value) {
+        return new Group(protocol.name(value), FILTERED, MANY_ATTEMPTS, traits(protocol), Map.of(field, value));
+    }
+
     static Group failing(Protocol protocol) {
         return new Group(protocol.name("failing"), protocol.name("failing"), FEW_ATTEMPTS, traits(protocol));
     }
@@ -83,65 +141,74 @@ final class Topics {
     }
 
     void create(Actor actor, JavaClient client) {
-        permanent().stream()
-                .filter(topic -> !topic.equals(DEDUPLICATED) && !topic.equals(PRIORITIZED))
-                .forEach(topic -> create(actor, client, topic, Map.of(), Set.of(), Duration.ZERO));
-        create(
-                actor,
-                client,
-                DEDUPLICATED,
-                Map.of("deduplication.window", "7d"),
-                Set.of(Trait.DEDUPLICATED),
-                Duration.ZERO);
-        create(
-                actor,
-                client,
-                UNTIL_CONSUMED,
-                Map.of("retention.time", "consumed"),
-                Set.of(Trait.RETAINED_UNTIL_CONSUMED),
-                Duration.ZERO);
-        create(actor, client, PRIORITIZED, Map.of("message.type", "PRIORITY"), Set.of(), Duration.ZERO);
-        create(actor, client, EXPIRING, Map.of("retention.time", RETENTION.toSeconds() + "s"), Set.of(), RETENTION);
+        for (String topic : all()) {
+            Loop.untilDone(topic, () -> client.createTopic(topic, attributes(topic)));
+            actor.recorder()
+                    .record(actor.operation(Type.CREATE_TOPIC)
+                            .topic(topic)
+                            .key(Trait.key(traitsOf(topic)))
+                            .value(topic.equals(EXPIRING) ? Time.micros(RETENTION) : 0));
+        }
         var groups = new ArrayList<>(failingGroups());
-        groups.add(repartitioned());
+        groups.addAll(List.of(repartitioned(), batches(), shared()));
         protocols.stream()
                 .filter(protocol -> protocol != Protocol.MQTT)
                 .forEach(protocol -> groups.addAll(List.of(plain(protocol), ordered(protocol))));
+        groups.removeIf(group -> !all().contains(group.topic()));
+        Admin admin = client.api().admin();
         for (Group group : groups) {
-            boolean isOrdered = group.traits().contains(Trait.ORDERED);
             Loop.untilDone(
-                    group.name(),
-                    () -> client.api()
-                            .admin()
-                            .configureGroup(
-                                    group.name(),
-                                    settings -> settings.ordered(isOrdered).attempts(group.attempts())));
+                    group.name(), () -> admin.configureGroup(group.name(), settings -> configure(group, settings)));
         }
+        if (workloads.contains(Workload.SCHEDULES)) {
+            Schedule schedule = Schedule.cron(
+                            SCHEDULED,
+                            Schedule.CronForm.SPRING,
+                            "* * * * * *",
+                            Message.to(SCHEDULED).body("tick"))
+                    .missed(Schedule.MissedTicks.ALL);
+            Loop.untilDone(SCHEDULED, () -> admin.schedules().put(schedule));
+            actor.recorder()
+                    .record(actor.operation(Type.SCHEDULE).topic(SCHEDULED).value(Time.SECOND_MICROS));
+        }
+    }
+
+    private static GroupSettings configure(Group group, GroupSettings defaults) {
+        GroupSettings settings =
+                defaults.ordered(group.traits().contains(Trait.ORDERED)).attempts(group.attempts());
+        return group.traits().contains(Trait.SHARE_GROUP)
+                ? settings.retryDelays(List.of(Duration.ofSeconds(1)))
+                        .attribute("share.auto.offset.reset", "earliest")
+                        .attribute("share.record.lock.duration.ms", Long.toString(KafkaClient.SHARE_LEASE.toMillis()))
+                : settings;
+    }
+
+    private Map<String, String> attributes(String topic) {
+        Map<String, String> attributes = new HashMap<>(topic.equals(COMPACTED) ? Map.of() : keepingAll(workloads));
+        switch (topic) {
+            case DEDUPLICATED -> attributes.put("deduplication.window", "7d");
+            case UNTIL_CONSUMED -> attributes.put("retention.time", "consumed");
+            case EXPIRING -> attributes.put("retention.time", RETENTION.toSeconds() + "s");
+            case PRIORITIZED -> attributes.put("message.type", "PRIORITY");
+            case COMPACTED -> attributes.put("cleanup.policy", "COMPACTION");
+            default -> {}
+        }
+        return attributes;
     }
 
     /** Some clients cannot follow a key that moves. Their ordered topics show instead that a new shard moves no key. */
-    private static boolean isExtensible(String topic) {
-        return !topic.equals(REPARTITIONED)
-                && Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
-                        .noneMatch(protocol -> ordered(protocol).topic().equals(topic));
-    }
-
-    private static void create(
-            Actor actor,
-            JavaClient client,
-            String topic,
-            Map<String, String> attributes,
-            Set<Trait> traits,
-            Duration retention) {
-        Loop.untilDone(topic, () -> client.createTopic(topic, attributes));
-        Set<Trait> all = new HashSet<>(traits);
-        if (isExtensible(topic)) {
-            all.add(Trait.EXTENSIBLE);
-        }
-        actor.recorder()
-                .record(actor.operation(Type.CREATE_TOPIC)
-                        .topic(topic)
-                        .key(Trait.key(all))
-                        .value(Time.micros(retention)));
+    private static Set<Trait> traitsOf(String topic) {
+        return switch (topic) {
+            case DEDUPLICATED -> Set.of(Trait.DEDUPLICATED, Trait.EXTENSIBLE);
+            case UNTIL_CONSUMED -> Set.of(Trait.RETAINED_UNTIL_CONSUMED, Trait.EXTENSIBLE);
+            case COMPACTED -> Set.of(Trait.COMPACTED);
+            case LIBRDKAFKA -> Set.of(Trait.PIPELINED);
+            case REPARTITIONED -> Set.of();
+            default ->
+                Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
+                                .anyMatch(protocol -> ordered(protocol).topic().equals(topic))
+                        ? Set.of()
+                        : Set.of(Trait.EXTENSIBLE);
+        };
     }
 }

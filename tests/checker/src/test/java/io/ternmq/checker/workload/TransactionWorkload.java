@@ -1,6 +1,7 @@
 package io.ternmq.checker.workload;
 
 import io.ternmq.checker.client.Client;
+import io.ternmq.checker.client.Outgoing;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Payload;
@@ -26,12 +27,15 @@ final class TransactionWorkload implements Client.Transactions {
 
     void step(Actor actor) {
         Payload payload = actor.payload(actor.random.nextInt(3) == 0 ? Plan.ROLLBACK : Plan.COMMIT);
+        Outgoing message = Outgoing.of(Topics.TRANSACTIONS, payload);
         preparing.put(
                 payload.id(),
-                recorder.invoke(
-                        actor.operation(Type.PREPARE).topic(Topics.TRANSACTIONS).id(payload.id())));
+                recorder.invoke(actor.operation(Type.PREPARE)
+                        .topic(Topics.TRANSACTIONS)
+                        .id(payload.id())
+                        .fields(actor.fieldsOf(message))));
         try {
-            actor.client().transact(Actor.plain(Topics.TRANSACTIONS, payload));
+            actor.client().transact(message);
         } catch (Exception e) {
             Recorder.Call unprepared = preparing.remove(payload.id());
             if (unprepared != null) {

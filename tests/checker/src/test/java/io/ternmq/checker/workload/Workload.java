@@ -1,0 +1,66 @@
+package io.ternmq.checker.workload;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/** What a run can switch off. Plain sends and a consumer of the Java API always run. */
+public enum Workload {
+    // Each protocol joins those of the following workloads that it supports.
+    REMOTING,
+    GRPC,
+    HTTP,
+    MQTT,
+    KAFKA,
+
+    ORDERED,
+    DELAYS,
+    /** Of delayed messages. */
+    CANCELLATIONS,
+    /** With dead letters, which an operator resends. */
+    RETRIES,
+    TRANSACTIONS,
+    DEDUPLICATION,
+    FILTERS,
+
+    // Operations of administrators.
+    PURGES,
+    DELETIONS,
+    GROUP_SETTINGS,
+    PARTITION_COUNTS,
+
+    BULK,
+    PRIORITIES,
+    RECEIVERS,
+    BROADCAST,
+    BATCH_HANDLERS,
+    RETENTION,
+    COMPACTION,
+    SCHEDULES,
+    LANES,
+    USERS,
+    SHARE_GROUPS,
+    LIBRDKAFKA,
+
+    OUTBOX;
+
+    /** Compaction needs a server with a retention of seconds, which would delete dead letters and MQTT's queues. */
+    public static final Set<Workload> EXCLUDED_BY_COMPACTION = Set.of(RETRIES, MQTT);
+
+    /** Keeps each candidate with a chance of one half, because constant activity hides some faults (swarm testing). */
+    public static Set<Workload> draw(long seed, Set<Workload> candidates) {
+        var random = new Random(Long.hashCode(seed * 0xBF58476D1CE4E5B9L));
+        Set<Workload> drawn = EnumSet.allOf(Workload.class);
+        drawn.removeIf(workload -> random.nextBoolean() || !candidates.contains(workload));
+        if (conflict(drawn)) {
+            drawn.removeAll(random.nextBoolean() ? EXCLUDED_BY_COMPACTION : Set.of(COMPACTION));
+        }
+        return drawn;
+    }
+
+    public static boolean conflict(Collection<Workload> workloads) {
+        return workloads.contains(COMPACTION) && !Collections.disjoint(workloads, EXCLUDED_BY_COMPACTION);
+    }
+}
