@@ -106,10 +106,11 @@ public final class MemoryLimit {
 
         /**
          * Returns whether even work that was admitted earlier must wait. Unlike {@link #hasCapacity}, it allows the
-         * client its full share for as long as any memory is free.
+         * client its full share for as long as any memory is free. A listener that holds nothing never waits, because
+         * the memory may be held by the very responses that it has to drain.
          */
         public synchronized boolean isExhausted() {
-            return held >= shareMax || remainingBytes() <= 0;
+            return held >= shareMax || (heldBytes.get() > 0 && remainingBytes() <= 0);
         }
 
         /**

@@ -73,6 +73,17 @@ class MemoryLimitTest {
     }
 
     @Test
+    void aGatewayCanDrainAShardWhoseResponsesFillTheBudget() {
+        MemoryAccount account = new MemoryBudget(1_000).open(() -> 0);
+        MemoryLimit.Share gateway = new MemoryLimit(2_000, 2_000, account).newShare();
+        new MemoryLimit(2_000, 2_000, account).newShare().hold(1_000);
+
+        assertThat(gateway.isExhausted()).isFalse();
+        gateway.hold(1);
+        assertThat(gateway.isExhausted()).isTrue();
+    }
+
+    @Test
     void stallTimeoutShrinksWhenMemoryIsScarce() {
         MemoryLimit.Share share = limit.newShare();
 
