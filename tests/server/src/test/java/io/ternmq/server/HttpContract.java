@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -82,6 +83,7 @@ final class HttpContract {
                         dynamicTest("events keep JSON, and their framing", this::eventsKeepJson),
                         dynamicTest("the query of a JSON send is honoured", this::queryOfJsonSend),
                         dynamicTest("the priority selects the partition of a priority topic", this::priorities),
+                        dynamicTest("a batch by key routes each message as if it were sent alone", this::batchByKey),
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
@@ -183,6 +185,31 @@ final class HttpContract {
         assertThat(api.get("topics/later/messages").get("items")).isEmpty();
         assertThat(api.get("timed-messages?topic=later").findValue("message").toString())
                 .contains("\"key\":\"42\"", "\"tag\":\"paid\"", "\"id\":\"mine\"");
+    }
+
+    private void batchByKey() throws Exception {
+        topic("split", 5);
+        String path = "topics/split/messages";
+        List<String> messages = IntStream.range(0, 140)
+                .mapToObj(i -> "{\"%s\":\"k%d\"}".formatted(i % 2 == 0 ? "key" : "orderingKey", i % 70))
+                .toList();
+        JsonNode receipts = api.json("POST", path + "/batch?by-key", "{\"messages\":" + messages + "}")
+                .get("items");
+        for (int i = 0; i < 70; i += 7) {
+            JsonNode alone = api.json("POST", path, messages.get(i));
+            assertThat(receipts.get(i).path("broker")).isEqualTo(alone.path("broker"));
+            assertThat(receipts.get(i).get("partition")).isEqualTo(alone.get("partition"));
+            assertThat(receipts.get(i + 70).get("offset").asLong())
+                    .isEqualTo(receipts.get(i).get("offset").asLong() + 1);
+        }
+
+        String delayedPair = "{\"key\":\"b\",\"delay\":\"1h\"},{\"key\":\"b\"}]}";
+        assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[" + delayedPair)
+                        .statusCode())
+                .isEqualTo(400);
+        assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[{}," + delayedPair)
+                        .body())
+                .contains("unknown-outcome", "1 of 3 messages");
     }
 
     private void priorities() throws Exception {

@@ -4,10 +4,12 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Partitioner;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message to be sent.
@@ -46,5 +48,10 @@ public record Outgoing(byte[] body, Map<String, String> properties, int sysFlag,
         return named.putIfAbsent(PropertyNames.UNIQUE_KEY, id) == null
                 ? new Outgoing(body, named, sysFlag, bornMs)
                 : this;
+    }
+
+    /** Returns the key that selects the partition: the ordering key, or else the first key; null if there is neither. */
+    public @Nullable String routingKey() {
+        return Partitioner.routingKey(properties);
     }
 }

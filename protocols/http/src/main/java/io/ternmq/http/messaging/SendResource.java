@@ -11,6 +11,7 @@ import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.request.Callback;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ public final class SendResource {
             "The partition; any by default. In a priority topic the priority selects it.");
     private static final Parameter<Integer> PRIORITY = Parameter.number(
             "priority", 0, Integer.MAX_VALUE, "A priority topic delivers higher priorities first; 0 by default.");
+    private static final Parameter<Boolean> BY_KEY = Parameter.flag(
+            "by-key",
+            "Sends each message to the partition of its own key. Only the messages of one key are then atomic.");
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
@@ -59,7 +63,7 @@ public final class SendResource {
         this.clock = clock;
     }
 
-    /** A batch of at least one message, stored atomically in one partition. */
+    /** A batch of at least one message. */
     record MessagesBody(@Nullable List<MessageBody> messages) {}
 
     public record Receipt(
@@ -90,8 +94,8 @@ public final class SendResource {
                         .responds(Receipt.class, this::send),
                 Operation.post(
                                 HttpCall.BASE + "/topics/{topic}/messages/batch",
-                                "Sends several messages to one partition atomically.")
-                        .with(PARTITION)
+                                "Sends several messages to one partition atomically, or each to the partition of its key.")
+                        .with(PARTITION, BY_KEY)
                         .accepts(MessagesBody.class)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.list(Receipt.class), this::sendAll));
@@ -151,7 +155,12 @@ public final class SendResource {
         if (messages == null || count < 1 || count > COUNT_MAX) {
             throw ProblemException.invalid("messages", count + " messages", "1.." + COUNT_MAX);
         }
-        if (!call.has(PARTITION)
+        boolean isByKey = call.get(BY_KEY, false);
+        if (isByKey && (call.has(PARTITION) || call.has(HttpCall.BROKER))) {
+            throw ProblemException.invalid(BY_KEY.name(), "true", "none, as a partition or a broker is chosen");
+        }
+        if (!isByKey
+                && !call.has(PARTITION)
                 && messages.stream()
                         .map(MessageBody::orderingKey)
                         .filter(Objects::nonNull)
@@ -161,7 +170,7 @@ public final class SendResource {
             throw ProblemException.invalid(
                     "orderingKey",
                     "differs within the batch",
-                    "that of the first message: a batch goes to one partition");
+                    "that of the first message: without by-key, a batch goes to one partition");
         }
         long nowMs = clock.time();
         List<Outgoing> bodies =
@@ -187,6 +196,12 @@ public final class SendResource {
                     .toList();
             call.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
         };
-        messaging.send(call.client(), send, call.then(respond, shards::problem, shards::unknownSend));
+        Callback<Sent> callback = call.then(respond, shards::problem, shards::unknownSend);
+        var caller = call.client();
+        if (isList && call.get(BY_KEY, false)) {
+            new SplitSend(send, (part, stored) -> messaging.send(caller, part, stored), callback).start();
+        } else {
+            messaging.send(caller, send, callback);
+        }
     }
 }
