@@ -69,6 +69,7 @@ public final class ExactPartitions {
             TopicConfig config = withQueues(topic.config(), total / map.shardCount());
             StateCommands.requireMemory(decision, config);
             decision.requireSpace(Decision.RECORDS_BYTES);
+            FenceChanges.requireUpgraded(decision, topic);
             StateCommands.putSetting(decision, PartitionMaps.key(topic), map.toString());
             FenceChanges.beginEpoch(decision, topic);
             decision.state().topics().decidePut(config).ifPresent(decision::append);

@@ -20,6 +20,16 @@ public final class FenceChanges {
 
     private FenceChanges() {}
 
+    /** Rejects a change of the partition count that could not be fenced, because an older replica would ignore that. */
+    static void requireUpgraded(Decision decision, Topic topic) {
+        if (definesTopic(decision, topic) && !decision.areReplicasUpgraded()) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "the partition count of the topic '" + topic.name() + "' cannot change while a node runs an"
+                            + " earlier version or has not reported its version, because keys would lose their order");
+        }
+    }
+
     /** Starts the topic's next epoch, if this is the metadata shard. Call before the topic changes. */
     static void beginEpoch(Decision decision, Topic topic) {
         if (numbersChanges(decision, topic)) {
@@ -50,9 +60,11 @@ public final class FenceChanges {
     }
 
     private static boolean numbersChanges(Decision decision, Topic topic) {
-        return Names.isShardedTopic(topic.name())
-                && decision.state().settings().get(Deletion.APPLIED_VERSION) == null
-                && decision.areReplicasUpgraded();
+        return definesTopic(decision, topic) && decision.areReplicasUpgraded();
+    }
+
+    private static boolean definesTopic(Decision decision, Topic topic) {
+        return Names.isShardedTopic(topic.name()) && decision.state().settings().get(Deletion.APPLIED_VERSION) == null;
     }
 
     /** Makes the given epoch the topic's current one. It can be lower only after a restore or a rescue. */

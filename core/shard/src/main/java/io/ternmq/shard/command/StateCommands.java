@@ -305,6 +305,11 @@ public final class StateCommands {
         Topic existing = decision.state().topics().get(config.name());
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
+        if (existing != null
+                && (config.writeQueues() != existing.config().writeQueues()
+                        || config.queueCount() > existing.queueCount())) {
+            FenceChanges.requireUpgraded(decision, existing);
+        }
         return storeTopic(decision, Attributes.portable(config));
     }
 

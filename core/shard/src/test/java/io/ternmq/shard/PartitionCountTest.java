@@ -1,0 +1,29 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ExactPartitions;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PartitionCountTest {
+    @Test
+    void aChangeIsRejectedUntilAllReplicasAreKnownToBeUpgraded() {
+        try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root)) {
+            shard.withFollowers(ShardFixture.Followers.ONE_SILENT).topic("orders", 2);
+            assertThat(shard.tell(ShardFixture.put("orders", 3, Map.of())).errorCode)
+                    .isEqualTo(ErrorCode.BUSY);
+
+            shard.withFollowers(ShardFixture.Followers.ONE_OLDER).topic("orders", 2);
+            assertThat(shard.<Topic>tell(outcome -> ExactPartitions.grow("orders", 3, outcome)).errorCode)
+                    .isEqualTo(ErrorCode.BUSY);
+
+            shard.withFollowers(ShardFixture.Followers.UPGRADED).work();
+            shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
+            assertThat(shard.topic("orders", 3).queueCount()).isEqualTo(3);
+        }
+    }
+}
