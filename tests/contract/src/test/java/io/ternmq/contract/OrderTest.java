@@ -174,6 +174,22 @@ class OrderTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SERVER", "POSTGRESQL"})
+    void oneWaySendsFollowAChangeByAnotherClient(Setup setup) {
+        try (TernMQ mq = open(setup);
+                TernMQ operator = open(setup)) {
+            operator.admin().putTopic("one-way", 2);
+            mq.send(keyed("one-way"));
+            operator.admin().purgeTopic("one-way");
+            operator.admin().putTopic("one-way", 5);
+
+            keyed("one-way").forEach(mq::sendOneWay);
+
+            assertThat(misrouted(operator, "one-way", KEYS)).isEmpty();
+        }
+    }
+
     @Test
     void aListThatIsStoredInPartHasAnUnknownOutcome() {
         try (TernMQ mq = open(Setup.MEMORY)) {

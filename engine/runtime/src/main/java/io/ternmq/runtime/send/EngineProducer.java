@@ -127,9 +127,13 @@ public final class EngineProducer implements Producer {
     }
 
     private SendAttempts<SendReceipt> attempts(OutgoingMessage out) {
+        return attempts(out, plan);
+    }
+
+    private SendAttempts<SendReceipt> attempts(OutgoingMessage out, SendPlan ownPlan) {
         return new SendAttempts<>(
                 sendGate,
-                plan,
+                ownPlan,
                 out.message(),
                 (partition, routeSize, listener) -> engine.submit(
                         partition,
@@ -150,6 +154,16 @@ public final class EngineProducer implements Producer {
         OutgoingMessage out = messagePreparer.of(message, plan);
         if (resource != null) { // send synchronously: a failure must reach the transaction's owner
             SendReceipt unused = sendInTransaction(out, resource);
+            return;
+        }
+        if (plan.selector().isBound(out.message())
+                && !OutgoingMessage.routingKey(out.message()).isEmpty()) {
+            // Only a response can tell that the key has moved to another partition.
+            interceptors.observe(
+                    attempts(out, plan.withAttempts(1)).start(),
+                    List.of(out),
+                    EngineProducer::none,
+                    engine.callbacks());
             return;
         }
         CompletableFuture<Boolean> sent = new SendAttempts<Boolean>(
