@@ -97,6 +97,11 @@ final class CopyCommand extends LeafCommand {
     @Option(names = "--as", paramLabel = "TOPIC", description = "like --append, to a topic of this name")
     private @Nullable String newName;
 
+    @Option(
+            names = "--allow-reordering",
+            description = "succeed even if unconsumed ordered messages can be overtaken in the target")
+    private boolean allowsReordering;
+
     @Option(names = "--follow", description = "keep copying new messages until a line arrives on standard input")
     private boolean follow;
 
@@ -200,6 +205,7 @@ final class CopyCommand extends LeafCommand {
                     reading,
                     writing,
                     topics.stream().map(NameEscaping::escape).collect(Collectors.toSet()),
+                    allowsReordering,
                     this::notice,
                     this::showProgress);
             running = copy;

@@ -12,6 +12,7 @@ import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.client.send.RawSendResult;
+import io.ternmq.engine.StaleRouteException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -40,6 +41,11 @@ final class PipelinedSender {
 
     private static final long RETRY_INTERVAL_NS = 500_000_000;
 
+    private static final long REDIRECT_INTERVAL_NS = 25_000_000;
+
+    /** After this many redirects of one attempt, the server counts as unavailable. */
+    private static final int REDIRECTS_MAX = 200;
+
     private final CommandContext context;
     private final Function<CliMessage, QueueAccess.PreparedSend> sender;
     private final Options options;
@@ -52,6 +58,12 @@ final class PipelinedSender {
 
     /** Whether an attempt to send the oldest message has ended without an outcome. */
     private boolean mayBeStored;
+
+    /**
+     * Whether the server has accepted the current route. Until then, messages with a key are sent one at a time, because
+     * a later one could overtake one that is redirected.
+     */
+    private boolean isRouteConfirmed;
 
     /**
      * @param timeout the timeout of one attempt
@@ -80,8 +92,16 @@ final class PipelinedSender {
     /** @throws TernMQException if a message passed to a previous call was rejected */
     void send(CliMessage message) {
         QueueAccess.PreparedSend prepared = sender.apply(message);
+        boolean isProbe = prepared.isRoutedByKey() && !isRouteConfirmed;
+        if (isProbe) {
+            flush();
+        }
         inFlight.add(new InFlight(prepared, message.body().length, prepared.send()));
         inFlightBytes += message.body().length;
+        if (isProbe) {
+            flush();
+            isRouteConfirmed = true;
+        }
         while (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
             awaitOldest();
         }
@@ -114,11 +134,11 @@ final class PipelinedSender {
         InFlight oldest = inFlight.remove();
         inFlightBytes -= oldest.bytes();
         mayBeStored = false;
-        Optional<RawSendResult> stored = outcome(oldest.future());
+        Optional<RawSendResult> stored = outcome(oldest.message(), oldest.future(), 0);
         if (stored.isEmpty()) {
             while (stored.isEmpty()) {
                 LockSupport.parkNanos(RETRY_INTERVAL_NS);
-                stored = outcome(oldest.message().sendUnlessStored());
+                stored = outcome(oldest.message(), oldest.message().sendUnlessStored(), 0);
             }
             outageReporter.onSuccess();
             retryFailed();
@@ -140,11 +160,17 @@ final class PipelinedSender {
     }
 
     /** Returns empty if the send should be retried. */
-    private Optional<RawSendResult> outcome(CompletableFuture<RawSendResult> future) {
+    private Optional<RawSendResult> outcome(
+            QueueAccess.PreparedSend message, CompletableFuture<RawSendResult> future, int redirectCount) {
         try {
             return Optional.of(future.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+            if (cause instanceof StaleRouteException && redirectCount < REDIRECTS_MAX) {
+                isRouteConfirmed = false;
+                LockSupport.parkNanos(redirectCount == 0 ? 0 : REDIRECT_INTERVAL_NS);
+                return outcome(message, message.redirect(), redirectCount + 1);
+            }
             boolean isUnknown = cause instanceof OutcomeUnknownException;
             Duration patience = cause instanceof BusyException
                     ? options.busyDuration()

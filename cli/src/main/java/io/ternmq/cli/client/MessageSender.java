@@ -30,7 +30,7 @@ public final class MessageSender {
 
     private final CliConnection connection;
     private final SendClient sendClient;
-    private final List<Partition> queues;
+    private volatile List<Partition> queues;
     private final MessageIds ids;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -49,17 +49,30 @@ public final class MessageSender {
     /** Assigns a queue and an id to a message, which stay the same on retries. */
     public WireMessage prepare(CliMessage message) {
         String own = message.properties().get(PropertyNames.UNIQUE_KEY);
-        String id = own == null ? ids.next() : own;
+        return prepare(message, own == null ? ids.next() : own, queues);
+    }
+
+    /** Prepares a message again after it was rejected for its route. Later messages use the new route too. */
+    CompletableFuture<WireMessage> reroute(CliMessage message, String id) {
+        return connection.routes().writable(queues.get(0).topic()).thenApply(route -> {
+            queues = route;
+            return prepare(message, id, route);
+        });
+    }
+
+    private WireMessage prepare(CliMessage message, String id, List<Partition> route) {
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.put(PropertyNames.UNIQUE_KEY, id);
+        Optional<Partition> ofKey = queueOfKey(properties, route);
         return new WireMessage(
-                queueOf(properties),
+                ofKey.orElseGet(() -> route.get(Math.floorMod(turn.getAndIncrement(), route.size()))),
                 id,
                 MessageProperties.format(properties),
                 message.body(),
                 0,
                 0,
-                connection.options().clock().time());
+                connection.options().clock().time(),
+                ofKey.isPresent() ? route.size() : 0);
     }
 
     public CompletableFuture<RawSendResult> send(WireMessage message) {
@@ -89,17 +102,12 @@ public final class MessageSender {
     }
 
     /** Chooses the queue as the Java API would, so that messages with the same key stay in order. */
-    private Partition queueOf(Map<String, String> properties) {
+    private static Optional<Partition> queueOfKey(Map<String, String> properties, List<Partition> route) {
         StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);
         Optional<String> key =
                 headers.orderingGroup().or(() -> headers.keys().stream().findFirst());
         return key.filter(text -> !text.isEmpty())
                 .map(text -> QueueSelectors.byKey()
-                        .select(Message.to(queues.get(0).topic()).orderingGroup(text), queues))
-                .orElseGet(this::nextQueue);
-    }
-
-    private Partition nextQueue() {
-        return queues.get(Math.floorMod(turn.getAndIncrement(), queues.size()));
+                        .select(Message.to(route.get(0).topic()).orderingGroup(text), route));
     }
 }

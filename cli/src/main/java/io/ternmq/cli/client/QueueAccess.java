@@ -35,6 +35,19 @@ public interface QueueAccess extends AutoCloseable {
          * Sends the message again after a failed attempt, unless a lookup shows that the failed attempt did store it.
          */
         CompletableFuture<RawSendResult> sendUnlessStored();
+
+        /** Returns whether this client has chosen the partition by a key, so that the send can be redirected. */
+        default boolean isRoutedByKey() {
+            return false;
+        }
+
+        /**
+         * Sends the message again after a {@link io.ternmq.engine.StaleRouteException}, to the partition that its key
+         * has now. The messages that are prepared afterwards use the new route too.
+         */
+        default CompletableFuture<RawSendResult> redirect() {
+            return send();
+        }
     }
 
     /** @param startAt the start position in partitions without a committed offset */

@@ -30,7 +30,29 @@ public final class ServerQueue implements QueueAccess {
         this.clients = clients;
     }
 
-    private record ServerSend(MessageSender sender, WireMessage message) implements PreparedSend {
+    private static final class ServerSend implements PreparedSend {
+        private final MessageSender sender;
+        private final CliMessage original;
+        private volatile WireMessage message;
+
+        ServerSend(MessageSender sender, CliMessage original) {
+            this.sender = sender;
+            this.original = original;
+            this.message = sender.prepare(original);
+        }
+
+        @Override
+        public boolean isRoutedByKey() {
+            return message.routeSize() > 0;
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> redirect() {
+            return sender.reroute(original, message.id()).thenCompose(rerouted -> {
+                message = rerouted;
+                return send();
+            });
+        }
 
         @Override
         public CompletableFuture<RawSendResult> send() {
@@ -86,7 +108,7 @@ public final class ServerQueue implements QueueAccess {
     @Override
     public Function<CliMessage, PreparedSend> sender(String topic) {
         MessageSender sender = new MessageSender(connection, topic);
-        return message -> new ServerSend(sender, sender.prepare(message));
+        return message -> new ServerSend(sender, message);
     }
 
     @Override

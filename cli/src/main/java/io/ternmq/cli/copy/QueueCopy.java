@@ -46,6 +46,7 @@ public final class QueueCopy {
 
     private final TopicCopy.Sides sides;
     private final Set<String> selected;
+    private final boolean allowsReordering;
     private final Consumer<String> notices;
     private final Runnable progress;
     private final DefinitionCopy definitions;
@@ -55,16 +56,22 @@ public final class QueueCopy {
     /** Whether the delayed messages of all target topics have been listed. Copying must not start before then. */
     private boolean isPrepared;
 
-    /** @param selected the topics to copy; empty for all */
+    /**
+     * @param selected the topics to copy; empty for all
+     * @param allowsReordering whether the sides count as the same although ordered messages can be overtaken
+     */
     public QueueCopy(
             CopySource source,
             CopyEndpoint from,
             CopyEndpoint to,
             Set<String> selected,
+            boolean allowsReordering,
             Consumer<String> notices,
             Runnable progress) {
         this.sides = new TopicCopy.Sides(source, from, to, new WaitingCopies());
         this.selected = selected;
+        // RocketMQ's clients hash keys in their own way, so a message's partition says nothing about a change.
+        this.allowsReordering = allowsReordering || source instanceof RocketMqSource;
         this.notices = notices;
         this.progress = progress;
         this.definitions = new DefinitionCopy(to, notices);
@@ -381,6 +388,11 @@ public final class QueueCopy {
                             "topic '" + NameEscaping.unescape(name) + "': " + topic.strayCount()
                                     + " ordered messages are not in the partition that their key has now, as after a change"
                                     + " of the partition count; unless they are consumed, later ones can overtake them in the target");
+                }
+                if (!allowsReordering && topic.hasUnconsumedStrays(committed.values())) {
+                    counts.add(new CopyCount("order", name, topic.strayCount(), 0));
+                    notices.accept(
+                            "let the groups consume them in the source and repeat the copy, or add --allow-reordering");
                 }
                 if (!count.isSame() && topic.unreadable() > 0) {
                     notices.accept("topic '" + NameEscaping.unescape(name) + "': the source could not return "

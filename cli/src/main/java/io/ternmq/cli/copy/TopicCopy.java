@@ -11,6 +11,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,6 +61,7 @@ final class TopicCopy {
         long checksums;
         long unreadable;
         long strayCount;
+        long lastStrayOffset = -1;
 
         Cursor(Partition partition, OffsetRange range) {
             this.partition = partition;
@@ -186,7 +188,10 @@ final class TopicCopy {
                 Partition target = layout.targetOf(cursor.partition, routing);
                 offsets.addLong(message.offset());
                 checksums += content.checksum(message.offset(), target);
-                strayCount += layout.isStray(routing, target) ? 1 : 0;
+                if (layout.isStray(routing, target)) {
+                    strayCount++;
+                    cursor.lastStrayOffset = message.offset();
+                }
                 if (isMissing(cursor.partition, message.offset(), content, target)) {
                     batches.computeIfAbsent(target, partition -> new ArrayList<>())
                             .add(copyOf(cursor.partition, message, content));
@@ -317,6 +322,23 @@ final class TopicCopy {
     /** Returns the number of ordered messages whose successors go to another partition. */
     long strayCount() {
         return cursors.values().stream().mapToLong(cursor -> cursor.strayCount).sum();
+    }
+
+    /**
+     * Returns whether a group has yet to consume a message that {@link #strayCount} counts.
+     *
+     * @param groups each group's offsets by source partition; a topic without any counts as unconsumed
+     */
+    boolean hasUnconsumedStrays(Collection<Map<Partition, Long>> groups) {
+        List<Map<Partition, Long>> consuming = groups.stream()
+                .filter(offsets -> layout.sources().stream().anyMatch(offsets::containsKey))
+                .toList();
+        return cursors.values().stream()
+                .anyMatch(cursor -> cursor.lastStrayOffset
+                        >= consuming.stream()
+                                .mapToLong(offsets -> offsets.getOrDefault(cursor.partition, 0L))
+                                .min()
+                                .orElse(0));
     }
 
     /** Compares only the messages that the source's compaction has left. */

@@ -27,8 +27,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -138,14 +140,13 @@ public final class DatabaseQueueAccess implements QueueAccess {
 
     @Override
     public Function<CliMessage, PreparedSend> sender(String topic) {
-        List<Partition> writable = await(engine().writable(topic));
+        var route = new AtomicReference<>(await(engine().writable(topic)));
         QueueSelector selector = QueueSelectors.byKeyOrInTurn();
         MessageIds ids = new MessageIds(engine().clock());
         return outgoing -> {
             Message message = CliMessageConverter.toMessage(outgoing);
             return new DatabaseSend(
-                    selector.select(message, writable),
-                    new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body()));
+                    selector, route, new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body()));
         };
     }
 
@@ -154,17 +155,43 @@ public final class DatabaseQueueAccess implements QueueAccess {
      * so the caller does not have to.
      */
     private final class DatabaseSend implements PreparedSend {
-        private final Partition partition;
+        private final QueueSelector selector;
+        private final AtomicReference<List<Partition>> route;
         private final OutgoingMessage message;
+        private volatile Partition partition;
+        private volatile int routeSize;
 
-        DatabaseSend(Partition partition, OutgoingMessage message) {
-            this.partition = partition;
+        /** @param route shared by the topic's sends */
+        DatabaseSend(QueueSelector selector, AtomicReference<List<Partition>> route, OutgoingMessage message) {
+            this.selector = selector;
+            this.route = route;
             this.message = message;
+            choose(Objects.requireNonNull(route.get()));
+        }
+
+        private void choose(List<Partition> writable) {
+            partition = selector.select(message.message(), writable);
+            routeSize = selector.isBound(message.message()) ? writable.size() : 0;
+        }
+
+        @Override
+        public boolean isRoutedByKey() {
+            return routeSize > 0;
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> redirect() {
+            return engine().writable(partition.topic()).thenCompose(writable -> {
+                route.set(writable);
+                choose(writable);
+                return send();
+            });
         }
 
         @Override
         public CompletableFuture<RawSendResult> send() {
-            return engine().send(partition, message).thenApply(receipt -> new RawSendResult(receipt, ""));
+            return engine().send(partition, message.routedAmong(routeSize))
+                    .thenApply(receipt -> new RawSendResult(receipt, ""));
         }
 
         @Override

@@ -27,11 +27,15 @@ import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -534,6 +538,55 @@ class CopyCommandTest {
             }
         }
         assertThat(tern.err()).contains("the target differs from the source");
+    }
+
+    @Test
+    void failsWhileOrderedMessagesFromBeforeAResizeAreUnconsumed() {
+        String from = create(Kind.SERVER);
+        String to = create(Kind.FILE);
+        try (TernMQ mq = TernMQ.open(from)) {
+            mq.admin().putTopic("resized", 1);
+            IntStream.range(0, 8)
+                    .forEach(i ->
+                            mq.send(Message.to("resized").orderingGroup("k" + i).body("m")));
+            mq.admin().putTopic("resized", 4);
+
+            assertThat(copy(ExitStatus.FAILED, from, to)).anyMatch(row -> row.startsWith("order resized"));
+            copy(ExitStatus.OK, from, to, "--allow-reordering");
+
+            new ServerCommands(from).succeed("sub resized --group billing --from earliest --count 8 --wait 30");
+            copy(ExitStatus.OK, from, to);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVER", "SHARDS", "POSTGRESQL"})
+    void aRunningPubFollowsItsKeyToANewPartition(Kind kind) throws Exception {
+        String address = create(kind);
+        List<String> lines = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        try (TernMQ mq = TernMQ.open(address);
+                var input = new PipedInputStream(1 << 16)) {
+            mq.admin().putTopic("piped", 1);
+            CompletableFuture<Integer> status;
+            try (var pipe = new PrintStream(new PipedOutputStream(input), true, StandardCharsets.UTF_8)) {
+                status = CompletableFuture.supplyAsync(
+                        () -> tern.runWithInput(input, "pub", "piped", "--key", "k5", "--connect", address),
+                        work -> new Thread(work).start());
+                pipe.print("before\n");
+                await().atMost(PATIENCE).until(() -> tern.out().contains("sent"));
+                mq.admin().putTopic("piped", 7);
+                pipe.print(String.join("\n", lines));
+            }
+            assertThat(status.join()).as(tern::err).isEqualTo(ExitStatus.OK);
+
+            Partition ofKey =
+                    mq.send(Message.to("piped").key("k5").body("after")).partition();
+            assertThat(all(mq, "piped"))
+                    .filteredOn(message ->
+                            message.partition().equals(ofKey) && !message.text().equals("after"))
+                    .extracting(ReceivedMessage::text)
+                    .isEqualTo(lines);
+        }
     }
 
     @ParameterizedTest
