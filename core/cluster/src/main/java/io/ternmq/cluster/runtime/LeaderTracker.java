@@ -25,10 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notifies the shard's host of which other node is the leader. Also makes this node step down as leader if its disk
- * hangs.
+ * hangs, and fails it if the leader lacks entries that it has applied.
  */
 public final class LeaderTracker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
+
+    /** While a node replays entries that its log already has, its position is briefly ahead of its index. */
+    private static final long DIVERGED_MS_MIN = 3_000;
 
     private final LocalReplica local;
     private final NodeState state;
@@ -36,6 +39,7 @@ public final class LeaderTracker implements AutoCloseable {
     private final LeaderLocator locator;
     private final LeaderMonitor monitor;
     private final StallDetector diskStall;
+    private final StallDetector divergence;
     private final UpgradeTakeover takeover;
 
     public LeaderTracker(LocalReplica local, RaftLifecycle raft, EpochClock clock) {
@@ -45,12 +49,13 @@ public final class LeaderTracker implements AutoCloseable {
         ClusterSettings settings = local.settings();
         this.locator = new LeaderLocator(local.ratis(), clock, settings.identity(), this::failIfRescuedElsewhere);
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.divergence = new StallDetector(clock, DIVERGED_MS_MIN);
         this.takeover = new UpgradeTakeover(clock);
         Consumer<NodeStatus> onStatus = raft::onLeaderStatus;
         this.monitor = new LeaderMonitor(
                 this::findLeader,
                 local.host()::servedBy,
-                onStatus.andThen(this::takeOverFromOlderVersion),
+                onStatus.andThen(this::failIfDiverged).andThen(this::takeOverFromOlderVersion),
                 clock,
                 settings.identity());
     }
@@ -84,6 +89,20 @@ public final class LeaderTracker implements AutoCloseable {
             local.requireNotRescuedElsewhere();
         } catch (DifferentSettingsException e) {
             local.host().failed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Leaves the log in place, because only an operator can choose between two histories. */
+    private void failIfDiverged(NodeStatus leader) {
+        AppliedIndex own = local.appliedIndex().written();
+        AppliedIndex theirs = leader.applied();
+        boolean isDiverged = state.role() == NodeRole.VOTER && leader.serves() && own.isMissingFrom(theirs);
+        if (divergence.isStalled(!isDiverged, own.index())) {
+            String reason = "the leader " + leader.address() + " lacks committed entries, so "
+                    + local.settings().shardDirectory() + " may hold the only copy of acknowledged messages."
+                    + " To keep this node's history, stop all nodes and run 'tern cluster rescue' here. To keep the"
+                    + " leader's, move this data directory away and start the node with an empty one";
+            local.host().failed(reason, new IllegalStateException("this node has " + own + ", the leader " + theirs));
         }
     }
 

@@ -14,6 +14,14 @@ import java.io.IOException;
 public record AppliedIndex(long term, long index, long position) {
     static final AppliedIndex NONE = new AppliedIndex(0, -1, 0);
 
+    /**
+     * Returns whether another node has moved past this entry without having it. Within one history, a later term has
+     * higher indexes, and a higher index has no lower position. A node that merely lags never qualifies.
+     */
+    public boolean isMissingFrom(AppliedIndex other) {
+        return other.index > index ? other.position < position : other.term > term;
+    }
+
     public void write(DataOutput out) throws IOException {
         out.writeLong(term);
         out.writeLong(index);

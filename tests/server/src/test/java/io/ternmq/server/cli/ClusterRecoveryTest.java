@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,55 @@ class ClusterRecoveryTest {
             cluster.transferTo(3);
             cluster.check();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeWithCommittedEntriesThatTheLeaderLacksExitsAndKeepsThem() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.follow("## Start a cluster");
+            cluster.check();
+            Path older = directory.resolve("older");
+            cluster.stop(2);
+            cluster.stop(3);
+            DocumentedCluster.copy(cluster.data(3), older);
+            cluster.restart(3).awaitReady();
+            for (int i = 0; i < 20; i++) {
+                cluster.send(1);
+            }
+            awaitAppliedIndex(cluster, 1);
+            cluster.stop(1);
+            cluster.stop(3);
+            DocumentedCluster.erase(cluster.data(3));
+            DocumentedCluster.copy(older, cluster.data(3));
+            cluster.restart(2);
+            cluster.restart(3).awaitReady();
+            // With the latest term, node 1 would win the next election.
+            long lostTerm = term(cluster.data(1));
+            for (int i = 0; term(cluster.data(2)) <= lostTerm + 1; i++) {
+                cluster.succeed("tern cluster transfer " + address(2 + i % 2) + " --node " + address(2));
+            }
+
+            assertThat(cluster.restart(1).awaitFailure()).contains("lacks committed entries", "tern cluster rescue");
+
+            cluster.stop(2);
+            cluster.stop(3);
+            cluster.succeed("tern cluster rescue --data n1 --yes");
+            cluster.start(ALONE).awaitReady();
+            cluster.check();
+        }
+    }
+
+    private static long term(Path data) throws IOException {
+        var metadata = new Properties();
+        try (var groups = Files.list(data.resolve("cluster/raft"));
+                var in = Files.newInputStream(groups.filter(Files::isDirectory)
+                        .findFirst()
+                        .orElseThrow()
+                        .resolve("current/raft-meta"))) {
+            metadata.load(in);
+        }
+        return Long.parseLong(metadata.getProperty("term"));
     }
 
     private static List<String> id(Path data) throws IOException {
