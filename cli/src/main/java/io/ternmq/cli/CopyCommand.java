@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
@@ -200,6 +201,9 @@ final class CopyCommand extends LeafCommand {
                         this::notice);
                 return report(List.of(retrying(retryDuration, append::run)));
             }
+            if (isServer) {
+                requireTransactionAccess(catalog, retryDuration);
+            }
             var copy = new QueueCopy(
                     catalog,
                     reading,
@@ -254,6 +258,22 @@ final class CopyCommand extends LeafCommand {
     private <T extends AutoCloseable> T closeLater(T resource) {
         opened.push(resource);
         return resource;
+    }
+
+    /** The final comparison lists the pending transactions, so a server that rejects this must fail the copy early. */
+    private void requireTransactionAccess(CopySource catalog, Duration retryDuration) {
+        try {
+            List<String> unused = retrying(retryDuration, catalog::undecided);
+        } catch (InvalidRequestException rejected) {
+            // Released servers have no error code for this, and advise options that this command lacks.
+            if (!String.valueOf(rejected.getMessage()).contains("the server has no users")) {
+                throw rejected;
+            }
+            throw new InvalidRequestException("FROM: the server has no users and other machines can reach it, so it"
+                    + " does not list its pending transactions; nothing was copied. Run 'tern user create admin --role"
+                    + " admin --save FILE' on its machine, and pass --from-credentials FILE; its clients then need"
+                    + " credentials too. Or restart it on a loopback address, without external.* settings");
+        }
     }
 
     private List<CopyCount> run(QueueCopy copy, Duration retryDuration) throws IOException {

@@ -109,9 +109,17 @@ class AdminCommandsTest {
         String token = Files.readString(folder.resolve("data/http-token")).strip();
         assertThat(alert("channels --json" + http + " --token=" + token)).isEqualTo("[]\n");
 
+        String from = "tern://" + server.address();
+        String to = "file:" + folder.resolve("copy");
+        assertThat(tern.alone("copy", from, to)).isEqualTo(ExitStatus.FAILED);
+        assertThat(tern.err())
+                .contains("nothing was copied", "--from-credentials")
+                .doesNotContain("--token");
+
         Path credentials = folder.resolve("admin.credentials");
         tern.succeed("user create admin --role admin --save " + credentials);
         tern.succeed("alert channels --credentials " + credentials);
+        tern.succeedAlone("copy", from, to, "--from-credentials", credentials.toString());
     }
 
     private String alert(String words) {
