@@ -97,8 +97,10 @@ public final class Examination {
             work.run();
         } catch (AdminException rejected) {
             boolean isNodeFault = !node.isEmpty() && rejected.kind() != AdminException.Kind.FORBIDDEN;
-            String remedy =
-                    isNodeFault ? "restart the node if it is down; otherwise check its log and inter-node port" : "";
+            String remedy = isNodeFault
+                    ? "restart the node if it is down; otherwise check its log and inter-node port, and that"
+                            + " all nodes have the same cluster.secret-file or cluster.tls-* settings"
+                    : "";
             findings.accept(Finding.fail(check, rejected.detail(), remedy).on(node));
         }
     }
@@ -175,7 +177,7 @@ public final class Examination {
                 case SERVER -> {} // the health check already reports this
             }
         }
-        (issues.isEmpty() ? List.of(Finding.ok("groups", "no group lags or has dead letters")) : issues)
-                .forEach(findings);
+        String healthy = "no dead letters, and no backlog older than 5 minutes (1 minute without a consumer)";
+        (issues.isEmpty() ? List.of(Finding.ok("groups", healthy)) : issues).forEach(findings);
     }
 }

@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,6 +118,7 @@ public final class ClusterBootstrap {
         for (int round = 0; !stopped.getAsBoolean(); round++) {
             boolean queriesAll = ready.isEmpty();
             List<NodeAddress> unreachable = new ArrayList<>();
+            List<String> rejections = new ArrayList<>();
             learnZones(queriesAll);
             for (NodeAddress node :
                     others.stream().filter(node -> !ready.contains(node)).toList()) {
@@ -133,6 +135,10 @@ public final class ClusterBootstrap {
                     ready.add(node);
                 } catch (IOException e) {
                     unreachable.add(node);
+                    String hint = e.getCause() instanceof StatusRuntimeException status ? ShardNodes.hint(status) : "";
+                    if (!hint.isEmpty()) {
+                        rejections.add(node + hint);
+                    }
                 }
             }
             boolean isUnanimous = unreachable.isEmpty()
@@ -154,6 +160,7 @@ public final class ClusterBootstrap {
             }
             if (round % LOG_INTERVAL_ROUNDS == 0 && !isUnanimous) {
                 logWaiting(unreachable);
+                rejections.forEach(rejection -> LOG.warn("Cannot communicate with {}", rejection));
             }
             pause(PAUSE_MS);
         }

@@ -8,6 +8,7 @@ import io.ternmq.cluster.peer.Peers;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.List;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -55,9 +56,11 @@ public final class ShardNodes {
     }
 
     /** A port that accepts the connection and then closes it usually disagrees about TLS. */
-    private static String hint(StatusRuntimeException failure) {
+    static String hint(StatusRuntimeException failure) {
         boolean wasConnected = failure.getStatus().getCode() == Status.Code.UNAVAILABLE
-                && !(failure.getCause() instanceof ConnectException);
+                && !(failure.getCause() instanceof ConnectException)
+                && !(failure.getCause() instanceof NoRouteToHostException)
+                && !String.valueOf(failure.getStatus().getDescription()).startsWith("Unable to resolve host");
         return wasConnected
                 ? "; check that both sides have the same cluster.secret-file or cluster.tls-* settings"
                 : "";
