@@ -1,6 +1,7 @@
 package io.ternmq.cli.copy;
 
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 record CopyMark(String source, long position, long sentMs) {
-    static final String PROPERTY = "COPIED_FROM";
+    static final String PROPERTY = PropertyNames.COPIED_FROM;
     static final String DELAYED = "delayed:";
     static final String RETRY = "retry:";
 

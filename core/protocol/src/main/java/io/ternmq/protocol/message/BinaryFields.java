@@ -124,8 +124,12 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
         return key == null ? null : key.getBytes(UTF_8);
     }
 
+    private static boolean isHeader(String property) {
+        return !ReservedProperties.contains(property) && !property.equals(PropertyNames.COPIED_FROM);
+    }
+
     private static boolean isPlainName(String name) {
-        return !ReservedProperties.contains(name)
+        return isHeader(name)
                 && name.indexOf(MessageProperties.NAME_SEPARATOR) < 0
                 && text(name.getBytes(UTF_8)) != null;
     }
@@ -150,7 +154,7 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
 
     private static List<Header> plainHeaders(Map<String, String> properties) {
         return properties.entrySet().stream()
-                .filter(property -> !ReservedProperties.contains(property.getKey()))
+                .filter(property -> isHeader(property.getKey()))
                 .map(property ->
                         new Header(property.getKey(), property.getValue().getBytes(UTF_8)))
                 .toList();

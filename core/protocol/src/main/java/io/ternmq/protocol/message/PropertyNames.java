@@ -56,6 +56,9 @@ public final class PropertyNames {
      */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
+    /** Set by {@code tern copy}: the message's origin. Kafka's consumers do not see it. */
+    public static final String COPIED_FROM = "COPIED_FROM";
+
     /** The message's lite topic, a feature that only RocketMQ supports. */
     public static final String LITE_TOPIC = "__LITE_TOPIC";
 

@@ -49,6 +49,16 @@ class BinaryFieldsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"trace", "COPIED_FROM"})
+    void theMarkOfACopyChangesNoHeader(String name) {
+        var sent = new BinaryFields(null, false, List.of(new Header(name, "mine".getBytes(UTF_8))));
+        Map<String, String> properties = sent.toProperties();
+        properties.put(PropertyNames.COPIED_FROM, "orders/broker-a/0 1 2");
+
+        assertThat(BinaryFields.of(properties)).usingRecursiveComparison().isEqualTo(sent);
+    }
+
     @Test
     void aTextHeaderIsAnOrdinaryPropertyAndNoHeaderSetsAReservedOne() {
         List<Header> headers = List.of(

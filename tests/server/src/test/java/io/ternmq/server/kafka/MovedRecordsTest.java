@@ -54,7 +54,7 @@ class MovedRecordsTest {
     private static final int PARTITIONS = 6;
     private static final Header DELAYED = new RecordHeader("tern-delay-ms", "3600000".getBytes(UTF_8));
     /** The properties that a move is documented to add, and the header that a send consumes. */
-    private static final Set<String> IGNORED = Set.of("COPIED_FROM", "REDRIVEN_FROM", DELAYED.key());
+    private static final Set<String> IGNORED = Set.of("REDRIVEN_FROM", DELAYED.key());
     /** By shard count. */
     private static final Map<Integer, KafkaSetup> SERVERS = new HashMap<>();
 
