@@ -9,6 +9,7 @@ import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.QueueLeaseState;
 import java.util.ArrayList;
@@ -71,6 +72,26 @@ class ParkedKeyLeaseTest {
         assertThat(handledCount).as("nothing is repeated").isEqualTo(sentCount);
         assertThat(billing.committed(0)).isEqualTo(sentCount);
         assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void aKeyThatWaitsForAnUnrecordedLeaseAfterACrashIsListed() {
+        send("first", 1);
+        billing.take(1).forEach(this::handle);
+        send("hot", 3);
+        disk.kill();
+        shard.reopenAfterCrash();
+        shard.work();
+        var unused = billing.ask(64, 2_000, 0);
+
+        List<Leases.BlockingLease> blocking =
+                shard.ask(outcome -> shard.shard().leases().listBlocking("billing", 10, outcome));
+
+        assertThat(blocking).singleElement().satisfies(key -> {
+            assertThat(key.lease().offset()).isOne();
+            assertThat(key.lease().attempts()).isZero();
+            assertThat(key.waitingCount()).isEqualTo(2);
+        });
     }
 
     @Test

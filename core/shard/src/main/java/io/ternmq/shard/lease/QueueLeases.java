@@ -522,7 +522,7 @@ final class QueueLeases implements LeasedQueue {
         return known == null
                 ? Stream.empty()
                 : known.firsts().stream()
-                        .filter(first -> first.attempts() > 0)
+                        .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
                         .map(first -> new Leases.BlockingLease(
                                 first.view(), queueNo, known.of(first).size() - 1 + parked.count(first.orderingKey())))
                         .filter(each -> each.waitingCount() > 0);
