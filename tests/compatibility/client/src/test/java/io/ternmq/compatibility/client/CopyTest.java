@@ -40,6 +40,7 @@ class CopyTest {
         String group = SERVER.name("billing");
         var producer = new DefaultMQProducer(SERVER.name("producers"));
         producer.setNamesrvAddr(SERVER.hostPort());
+        producer.setSendMsgTimeout((int) PATIENCE.toMillis());
         try (TernMQ mq = SERVER.open()) {
             mq.admin().putTopic(topic, 2);
             Stream.of("done", "dead", "retried")
