@@ -24,7 +24,12 @@ class GrpcTimedTest {
             var received = new Received();
             clients.pushConsumer(clients.group("patient", false, 3), topic, received);
             Producer producer = clients.producer(topic);
-            long dueMs = System.currentTimeMillis() + 2_500;
+            // A first send and recall load classes, which would use up the time for the next ones.
+            SendReceipt distant = producer.send(message(topic, "distant")
+                    .setDeliveryTimestamp(System.currentTimeMillis() + 3_600_000)
+                    .build());
+            producer.recallMessage(topic, distant.getRecallHandle());
+            long dueMs = System.currentTimeMillis() + 5_000;
 
             SendReceipt recalled = producer.send(
                     message(topic, "recalled").setDeliveryTimestamp(dueMs - 500).build());

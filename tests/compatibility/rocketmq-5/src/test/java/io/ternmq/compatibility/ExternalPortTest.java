@@ -68,8 +68,7 @@ class ExternalPortTest {
         String group = newGroup();
         ClientGeneration.putGroup(mq.admin(), external, group, 3);
         mq.admin().setMessageRequestMode(external, topic, group, MessageRequestMode.POP, 0, 15_000);
-        var producer = mq.newProducer();
-        producer.setUseTLS(true);
+        var producer = RocketMqClients.withTls(mq.newProducer());
         RocketMqClients.send(mq.start(producer), topic, "m", 4);
         var collected = new Collected();
         var consumer = PopScenario.newConsumer(mq, group, topic);

@@ -3,6 +3,7 @@ package io.ternmq.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,9 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
@@ -263,6 +267,22 @@ final class RocketMqClients implements BeforeEachCallback, AfterEachCallback {
         client.setClientIP("127.0.0.1");
         client.setVipChannelEnabled(false);
         client.setMqClientApiTimeout(TIMEOUT_MS);
+    }
+
+    /**
+     * Makes a producer use TLS, once the server has initialized it. On a busy machine, that can outlast the client's
+     * fixed handshake timeout of 10 s.
+     */
+    static DefaultMQProducer withTls(DefaultMQProducer producer) throws IOException {
+        URI server = URI.create("tcp://" + producer.getNamesrvAddr());
+        try (var socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket(server.getHost(), server.getPort())) {
+            socket.setSoTimeout(120_000);
+            socket.startHandshake();
+        } catch (SSLHandshakeException selfSigned) {
+            // The server has sent its certificate, so it is ready.
+        }
+        producer.setUseTLS(true);
+        return producer;
     }
 
     // ---------------------------------------------------------------- messages

@@ -6,6 +6,7 @@ import static io.ternmq.compatibility.RocketMqClients.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.util.Map;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -46,9 +47,7 @@ class TlsTest {
         }
     }
 
-    private DefaultMQProducer encrypting() {
-        var producer = mq.newProducer();
-        producer.setUseTLS(true);
-        return producer;
+    private DefaultMQProducer encrypting() throws IOException {
+        return RocketMqClients.withTls(mq.newProducer());
     }
 }
