@@ -71,7 +71,7 @@ record ResendRequest(
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule, queueId);
     }
 
-    /** Returns a copy for the queue that a timer's producer has chosen. A timer that follows its key is placed anew. */
+    /** Returns a copy for the queue that a timer's producer has chosen. A timer that follows its key is routed again. */
     ResendRequest toQueueOf(MessageRecord timer) {
         String stored = timer.property(PropertyNames.REAL_QUEUE_ID);
         int chosen = Destination.followsKey(stored) || properties.containsKey(PropertyNames.SHARDING_KEY)

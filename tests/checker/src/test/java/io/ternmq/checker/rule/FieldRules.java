@@ -18,7 +18,7 @@ final class FieldRules {
         return Stream.concat(unlikeSend, unlikeEachOther(history));
     }
 
-    /** Covers what the sender does not choose, such as the time. Each send and each resend chooses that anew. */
+    /** Covers what the sender does not choose, such as the time. Each send and each resend chooses that again. */
     private static Stream<Violation> unlikeEachOther(History history) {
         return history.stream(Type.DELIVER, Type.STORED)
                 .filter(seen -> seen.offset() >= 0)
