@@ -17,7 +17,9 @@ final class CheckpointLayout {
     static final int MAGIC_VALUE = 0x54454350; // "TECP"
     static final int FORMAT_PLAIN = 1;
     /** The same layout, for a log with record batches. Older versions refuse it, and so never misread the index. */
-    static final int FORMAT_VALUE = 2;
+    static final int FORMAT_DELTAS = 2;
+    /** The same layout, with the state of feature level 3. */
+    static final int FORMAT_VALUE = 3;
 
     static final int MAGIC = 0;
     static final int FORMAT = 4;

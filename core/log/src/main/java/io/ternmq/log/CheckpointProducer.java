@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import io.ternmq.log.LogSettings.CheckpointInterval;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,14 @@ final class CheckpointProducer {
         queueSlices = indexes.queues().sliceCount();
         stateSlices = state.sliceCount();
         written = 0;
-        int format = indexes.mayHoldDeltas() ? CheckpointLayout.FORMAT_VALUE : CheckpointLayout.FORMAT_PLAIN;
-        task = new CheckpointTask(next, startPosition, format);
+        task = new CheckpointTask(next, startPosition, format());
+    }
+
+    private int format() {
+        if (state.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+            return CheckpointLayout.FORMAT_VALUE;
+        }
+        return indexes.mayHoldDeltas() ? CheckpointLayout.FORMAT_DELTAS : CheckpointLayout.FORMAT_PLAIN;
     }
 
     /**

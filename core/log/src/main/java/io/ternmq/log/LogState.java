@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -66,6 +67,11 @@ public interface LogState {
      * @param position the position of the last entry that was copied
      */
     record BackupPosition(boolean isOwn, long position, long timeMs) {}
+
+    /** Returns the level of the formats that the log may write. */
+    default FeatureLevel featureLevel() {
+        return FeatureLevel.V0_1;
+    }
 
     /** Returns the progress of backups, which delays the deletion of trimmed segments. */
     default List<BackupPosition> backupPositions() {

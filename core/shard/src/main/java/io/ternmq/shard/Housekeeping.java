@@ -8,6 +8,7 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.dedup.ProducerExpiry;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +30,7 @@ final class Housekeeping {
     private final Leases leases;
     private final RetentionTask retentionTask;
     private final DeletionSweep deletionSweep;
+    private final Upgrade upgrade;
     private final boolean periodicFsync;
     private final long fsyncIntervalMs;
     private long progressDueMs;
@@ -45,7 +47,9 @@ final class Housekeeping {
             PendingProgress progress,
             Leases leases,
             RetentionTask retentionTask,
-            DeletionSweep deletionSweep) {
+            DeletionSweep deletionSweep,
+            Upgrade upgrade) {
+        this.upgrade = upgrade;
         this.log = log;
         this.producerExpiry = producerExpiry;
         this.progress = progress;
@@ -65,7 +69,7 @@ final class Housekeeping {
             flushProgress(executor);
             count++;
         }
-        count += producerExpiry.decide(nowMs, executor);
+        count += upgrade.decide(nowMs, executor) + producerExpiry.decide(nowMs, executor);
         return count + deletionSweep.decide(nowMs, executor) + retentionTask.decide(nowMs, executor);
     }
 
@@ -89,7 +93,7 @@ final class Housekeeping {
         if (periodicFsync && log.endPosition() > log.durablePosition()) {
             nextMs = Math.min(nextMs, fsyncDueMs);
         }
-        return nextMs;
+        return Math.min(nextMs, upgrade.nextMs());
     }
 
     /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */

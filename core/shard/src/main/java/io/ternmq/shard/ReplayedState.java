@@ -4,6 +4,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogState;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.RecordInput;
@@ -23,10 +24,12 @@ final class ReplayedState implements LogState, StateEffects {
     private final ShardState state = new ShardState(this);
 
     private final @Nullable RecentSends recentSends;
+    private final ShardListener listener;
     private @Nullable CommitLog log;
 
     /** @param recentSends receives the replayed messages; null if they are not needed */
-    ReplayedState(@Nullable RecentSends recentSends) {
+    ReplayedState(@Nullable RecentSends recentSends, ShardListener listener) {
+        this.listener = listener;
         this.recentSends = recentSends;
     }
 
@@ -92,6 +95,16 @@ final class ReplayedState implements LogState, StateEffects {
     @Override
     public void trimQueue(int queueNo, long firstOffset) {
         attachedLog().setFirstOffset(queueNo, firstOffset);
+    }
+
+    @Override
+    public void raiseFeatureLevel(FeatureLevel level) {
+        listener.featureLevelRaised(level);
+    }
+
+    @Override
+    public FeatureLevel featureLevel() {
+        return state.featureLevel();
     }
 
     private CommitLog attachedLog() {

@@ -1,6 +1,7 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.LogListener;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /**
  * Receives shard events. Called on the shard thread unless stated otherwise; must return quickly and must not throw.
@@ -13,6 +14,12 @@ public interface ShardListener extends LogListener {
 
     /** A command failed unexpectedly. It was rejected, nothing was changed, and the shard keeps running. */
     default void commandFailed(Throwable cause) {}
+
+    /**
+     * The log has formats of this level, or is about to get them. Also called during recovery and on followers. May
+     * write to the disk.
+     */
+    default void featureLevelRaised(FeatureLevel level) {}
 
     /** The shard stopped permanently: writes are rejected, reads still work. */
     default void shardStopped(Throwable cause) {}

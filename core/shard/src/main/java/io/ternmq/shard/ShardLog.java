@@ -67,7 +67,7 @@ public final class ShardLog implements AutoCloseable {
             ShardListener listener,
             @Nullable RecentSends recentSends)
             throws IOException {
-        ReplayedState replayed = new ReplayedState(recentSends);
+        ReplayedState replayed = new ReplayedState(recentSends, listener);
         CommitLog log = CommitLog.open(directory, settings.log(), replayed, clock, listener);
         ShardLog opened = new ShardLog(
                 log, replayed.state(), recentSends, settings.memory().open(clock));

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SystemTopics;
@@ -27,6 +28,8 @@ import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.timer.TimedDelivery;
 import io.ternmq.shard.transaction.Transactions;
+import io.ternmq.shard.upgrade.Conversion;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,6 +69,7 @@ final class ShardLoop {
 
     private final boolean syncFlush;
     private final boolean earlyAck;
+    private final FeatureLevel initialLevel;
     private final ShardLog opened;
     private final CommitLog log;
     private final BatchCommitter committer;
@@ -115,6 +119,7 @@ final class ShardLoop {
             ShardListener listener) {
         this.syncFlush = settings.flush() == Flush.SYNC;
         this.earlyAck = opened.isEarlyAck();
+        this.initialLevel = settings.initialLevel();
         this.opened = opened;
         opened.setStateCurrent(false);
         this.log = opened.log();
@@ -155,7 +160,8 @@ final class ShardLoop {
                 progress,
                 leases,
                 retentionTask,
-                new DeletionSweep(log, state, timed, transactions));
+                new DeletionSweep(log, state, timed, transactions),
+                new Upgrade(state, conversions()));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(
                 log,
@@ -170,6 +176,10 @@ final class ShardLoop {
                 listener::commandFailed);
     }
 
+    private static List<Conversion> conversions() {
+        return List.of();
+    }
+
     /** Creates the system topics and publishes the recovered state. Call before the first iteration. */
     void begin() {
         state.markAllChanged();
@@ -177,6 +187,9 @@ final class ShardLoop {
         if (isReadOnly()) {
             commit();
         } else {
+            if (log.endPosition() == 0) {
+                batch.add(new InternalCommand(decision -> Upgrade.raise(decision, initialLevel)));
+            }
             retentionTask.begin(batch::add);
             batch.add(new InternalCommand(decision -> SystemTopics.configs().forEach(decision::ensureTopic)));
             recordClockJump();

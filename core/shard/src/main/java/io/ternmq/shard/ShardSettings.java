@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.transaction.TransactionSettings;
 
@@ -15,6 +16,7 @@ import io.ternmq.shard.transaction.TransactionSettings;
  *     lease) can take it over; 1 to 600,000
  * @param openMessagesMax maximum number of leased, unacknowledged messages across all groups; 1,024 or more
  * @param memory the budget that the shard and its clients are charged to, shared by all shards of a process
+ * @param initialLevel the feature level of a new log
  */
 public record ShardSettings(
         LogSettings log,
@@ -25,7 +27,8 @@ public record ShardSettings(
         TransactionSettings transactions,
         long queueLockMs,
         int openMessagesMax,
-        MemoryBudget memory) {
+        MemoryBudget memory,
+        FeatureLevel initialLevel) {
     /** When a message counts as stored. */
     public enum Flush {
         /** After fsync: survives a power failure. */
@@ -84,7 +87,8 @@ public record ShardSettings(
                 transactions,
                 queueLockMs,
                 openMessagesMax(Runtime.getRuntime().maxMemory()),
-                MemoryBudget.ofHeap());
+                MemoryBudget.ofHeap(),
+                FeatureLevel.NEWEST);
     }
 
     public static ShardSettings of(LogSettings log, Flush flush) {
@@ -113,7 +117,8 @@ public record ShardSettings(
                 transactions,
                 queueLockMs,
                 openMessagesMax,
-                memory);
+                memory,
+                initialLevel);
     }
 
     public ShardSettings withOpenMessagesMax(int countMax) {
@@ -126,7 +131,8 @@ public record ShardSettings(
                 transactions,
                 queueLockMs,
                 countMax,
-                memory);
+                memory,
+                initialLevel);
     }
 
     public ShardSettings withMemory(MemoryBudget newMemory) {
@@ -139,7 +145,8 @@ public record ShardSettings(
                 transactions,
                 queueLockMs,
                 openMessagesMax,
-                newMemory);
+                newMemory,
+                initialLevel);
     }
 
     public ShardSettings withTransactions(TransactionSettings newTransactions) {
@@ -152,6 +159,21 @@ public record ShardSettings(
                 newTransactions,
                 queueLockMs,
                 openMessagesMax,
-                memory);
+                memory,
+                initialLevel);
+    }
+
+    public ShardSettings withInitialLevel(FeatureLevel level) {
+        return new ShardSettings(
+                log,
+                flush,
+                flushIntervalMs,
+                mailboxCountMax,
+                mailboxBytesMax,
+                transactions,
+                queueLockMs,
+                openMessagesMax,
+                memory,
+                level);
     }
 }

@@ -14,6 +14,7 @@ import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
@@ -54,7 +55,8 @@ public final class EngineSettings {
                 transactions(config),
                 config.get(ServerSetting.QUEUE_LOCK_TIME),
                 openMessagesMax == 0 ? shard.openMessagesMax() : openMessagesMax,
-                memory(config));
+                memory(config),
+                FeatureLevel.of(config.get(ServerSetting.FEATURE_LEVEL)));
     }
 
     /** @throws SettingException if the settings contradict each other, or the destination is invalid */

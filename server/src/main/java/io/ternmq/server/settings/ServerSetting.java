@@ -9,6 +9,7 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.tls.ClientAuthentication;
 import java.util.ArrayList;
@@ -44,6 +45,13 @@ public final class ServerSetting {
             "",
             "File of topics, groups and schedules, as exported by GET /api/v1/definitions. Imported "
                     + "at startup if the server has no topics and no groups yet.");
+
+    public static final Setting<Integer> FEATURE_LEVEL = define(
+            "feature.level",
+            WholeNumber.of(FeatureLevel.V0_1.number(), FeatureLevel.NEWEST.number()),
+            Integer.toString(FeatureLevel.NEWEST.number()),
+            "Feature level of a new server or cluster. Version 0.1 can open level 2. Existing data keeps its level "
+                    + "until 'tern upgrade finalize'.");
 
     public static final Setting<String> STORE_URL = define(
             "store.url",

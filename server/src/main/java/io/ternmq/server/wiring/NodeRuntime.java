@@ -21,6 +21,7 @@ import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.settings.LiveSettings;
@@ -118,15 +119,17 @@ public final class NodeRuntime implements AutoCloseable {
     /**
      * Returns the settings for a shard that this node starts to lead. They include the stored settings, so that
      * recovery does not enforce limits that have since been raised.
+     *
+     * @param firstShardLevel the level with which any other shard begins
      */
-    public ShardSettings settingsToLead(int number, ShardLog log) {
+    public ShardSettings settingsToLead(int number, ShardLog log, FeatureLevel firstShardLevel) {
         LiveSettings settings = services.settings();
         if (number == 0) {
             settings.load(log::setting);
-        } else {
-            settings.refresh(node().router().metadata());
+            return settings.limits().shard().withMemory(budget);
         }
-        return settings.limits().shard().withMemory(budget);
+        settings.refresh(node().router().metadata());
+        return settings.limits().shard().withMemory(budget).withInitialLevel(firstShardLevel);
     }
 
     public EventLoops loops() {

@@ -39,16 +39,26 @@ public final class StandaloneShard implements MetadataShardView, PeerShardReader
     /** The other shards at a time when the server had {@code allCount} shards. */
     private record Others(int allCount, List<PeerShard> peers, List<PeerShardReader> readers) {}
 
-    /** Recovers the shard's log. */
-    public StandaloneShard(NodeRuntime runtime, ShardPlan plan) throws IOException {
+    /**
+     * Recovers the shard's log.
+     *
+     * @param earlier the shards with lower numbers
+     */
+    StandaloneShard(NodeRuntime runtime, ShardPlan plan, List<StandaloneShard> earlier) throws IOException {
         this.plan = plan;
         ShardSettings settings = plan.storage().withMemory(runtime.budget());
         var events = new ShardEvents(replies);
         var directory = DiskDirectory.open(plan.logDirectory());
         this.log = ShardLog.open(settings, directory, runtime.clock(), events);
         try {
+            Catalog metadata =
+                    earlier.isEmpty() ? log.catalog() : earlier.get(0).catalog();
             this.shard = Shard.lead(
-                    runtime.settingsToLead(plan.number(), log), log, runtime.clock(), runtime.nanoClock(), events);
+                    runtime.settingsToLead(plan.number(), log, metadata.featureLevel()),
+                    log,
+                    runtime.clock(),
+                    runtime.nanoClock(),
+                    events);
         } catch (RuntimeException | Error e) {
             log.close();
             throw e;

@@ -34,7 +34,7 @@ public final class StandaloneShards implements AutoCloseable {
     /** Recovers and serves the shards. Call {@link #close} even if this method throws. */
     public synchronized void start(List<ShardPlan> plans) throws IOException {
         for (ShardPlan plan : plans) {
-            opened.add(new StandaloneShard(runtime, plan));
+            opened.add(new StandaloneShard(runtime, plan, opened));
         }
         // Shard 0 starts first, because it stores the user accounts.
         opened.forEach(this::serve);
@@ -77,7 +77,7 @@ public final class StandaloneShards implements AutoCloseable {
         ShardRouter router = runtime.node().router();
         try {
             ShardPlan plan = newShard.create(number);
-            var shard = new StandaloneShard(runtime, plan);
+            var shard = new StandaloneShard(runtime, plan, opened);
             router.resize(
                     number + 1,
                     added -> ShardHandle.unreplicated(added, plan.remoting().brokerName()));

@@ -4,6 +4,7 @@ import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -15,6 +16,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -70,6 +72,12 @@ public final class MetadataReplicator {
     private static boolean apply(
             ShardAccess shard, MetadataSnapshot snapshot, BiPredicate<String, BooleanSupplier> attempt) {
         Catalog target = shard.catalog();
+        if (snapshot.featureLevel() > target.featureLevel().number()) {
+            shard.change(decision -> {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                Upgrade.raise(decision, FeatureLevel.of(snapshot.featureLevel()));
+            });
+        }
         delete(shard, snapshot.deletions());
         if (!change(shard, snapshot, decision -> {})) {
             return false;

@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata shard's topics and groups, or some of them, at one version.
  *
+ * @param featureLevel the number of the level that a shard has to reach first; 0 if an older node has sent the snapshot
  * @param deletions those that a shard has to apply first, in order
  * @param epochs the epoch of each topic that has {@link Fences}; null if an older node has sent the snapshot
  */
 public record MetadataSnapshot(
         long version,
+        int featureLevel,
         List<Deletion> deletions,
         List<TopicConfig> topics,
         List<GroupConfig> groups,
@@ -37,6 +39,7 @@ public record MetadataSnapshot(
     static MetadataSnapshot of(Catalog source, Catalog target) {
         return source.read(() -> new MetadataSnapshot(
                 version(source),
+                source.featureLevel().number(),
                 Tombstones.unfinished(source, List.of(target)),
                 source.topics().stream()
                         .map(Topic::config)
@@ -50,6 +53,7 @@ public record MetadataSnapshot(
     public static MetadataSnapshot ofNames(Catalog source, List<Catalog> targets, List<String> names) {
         return source.read(() -> new MetadataSnapshot(
                 version(source),
+                source.featureLevel().number(),
                 Tombstones.unfinished(source, targets),
                 names.stream()
                         .filter(Names::isShardedTopic)

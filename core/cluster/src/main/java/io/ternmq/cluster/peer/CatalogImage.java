@@ -1,6 +1,7 @@
 package io.ternmq.cluster.peer;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -24,12 +25,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A serialized snapshot of a shard's catalog, for nodes without a replica. Layout: deleted topics, deleted groups,
- * topics, groups, settings. Each list is a count followed by its items in log encoding.
+ * topics, groups, settings. Each list is a count followed by its items in log encoding. From feature level 3 on, a
+ * marker and the level come first.
  */
 public final class CatalogImage {
     /** A string takes at least 4 bytes. */
     private static final int ITEM_BYTES_MIN = Integer.BYTES;
 
+    private static final int LEVEL_MARKER = -1;
+
+    private final FeatureLevel level;
     private final Map<String, Long> deletedTopics;
     private final Map<String, Long> deletedGroups;
     private final List<Topic> topics;
@@ -37,6 +42,7 @@ public final class CatalogImage {
     private final Map<SettingKey, String> settings;
 
     private CatalogImage(Catalog catalog) {
+        this.level = catalog.featureLevel();
         this.deletedTopics = catalog.deletedTopics().after(-1);
         this.deletedGroups = catalog.deletedGroups().after(-1);
         this.topics = List.copyOf(catalog.topics());
@@ -50,6 +56,9 @@ public final class CatalogImage {
 
     byte[] encode() {
         var out = new RecordOutput();
+        if (level.isAtLeast(FeatureLevel.V0_2)) {
+            out.intValue(LEVEL_MARKER).intValue(level.number());
+        }
         encode(deletedTopics, out); // deletions precede anything re-created under the same name
         encode(deletedGroups, out);
         out.intValue(topics.size());
@@ -77,6 +86,8 @@ public final class CatalogImage {
      */
     public static void apply(byte[] image, Catalog target) {
         var in = new RecordInput(new UnsafeBuffer(image), 0, image.length);
+        FeatureLevel level = in.trySkip(LEVEL_MARKER) ? FeatureLevel.of(in.intValue()) : FeatureLevel.V0_1;
+        target.publishFeatureLevel(level);
         applyDeletions(in, target.deletedTopics(), target::topicDeleted);
         applyDeletions(in, target.deletedGroups(), target::groupDeleted);
         List<TopicPut> topics = read(in, TopicPut::decode);

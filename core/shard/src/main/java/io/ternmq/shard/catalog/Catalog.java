@@ -3,6 +3,7 @@ package io.ternmq.shard.catalog;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,20 @@ public final class Catalog {
     private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
 
     private volatile long position;
+    private volatile FeatureLevel featureLevel = FeatureLevel.V0_1;
+
+    /** Returns the shard's committed level. The metadata shard's is the cluster's, and the other shards follow it. */
+    public FeatureLevel featureLevel() {
+        return featureLevel;
+    }
+
+    /** Call before publishing anything that needs the level. Shard thread only. */
+    public void publishFeatureLevel(FeatureLevel level) {
+        if (!featureLevel.isAtLeast(level)) {
+            featureLevel = level;
+            version.incrementAndGet();
+        }
+    }
 
     /**
      * Returns the log position before which this catalog reflects every record. Inside {@link #read}, it reflects no

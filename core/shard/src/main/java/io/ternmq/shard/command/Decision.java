@@ -5,6 +5,7 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.ControlRecord;
@@ -39,6 +40,11 @@ public interface Decision {
 
     /** Returns the offset of the queue's oldest retained message. */
     long minOffset(int queueNo);
+
+    /** Returns the level of the formats that the command may write. */
+    default FeatureLevel featureLevel() {
+        return state().featureLevel();
+    }
 
     /** Returns whether no replica of the shard runs an earlier version. */
     boolean areReplicasUpgraded();

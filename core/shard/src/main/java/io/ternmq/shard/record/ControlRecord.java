@@ -14,6 +14,7 @@ public sealed interface ControlRecord
                 OffsetsCommitted,
                 OffsetsDeleted,
                 DelayCursorMoved,
+                FeatureLevelRaised,
                 LogTrimmed,
                 QueuesTrimmed,
                 SettingPut,
@@ -45,6 +46,7 @@ public sealed interface ControlRecord
             case OffsetsCommitted.KIND -> OffsetsCommitted.decode(in);
             case OffsetsDeleted.KIND -> new OffsetsDeleted(in.string(), in.string());
             case DelayCursorMoved.KIND -> new DelayCursorMoved(in.intValue(), in.longValue());
+            case FeatureLevelRaised.KIND -> FeatureLevelRaised.decode(in);
             case LogTrimmed.KIND -> new LogTrimmed(in.longValue());
             case QueuesTrimmed.KIND -> QueuesTrimmed.decode(in);
             case SettingPut.KIND -> new SettingPut(SettingPut.decodeKey(in), in.string());

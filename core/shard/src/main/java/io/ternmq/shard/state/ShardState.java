@@ -1,11 +1,13 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupRows;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.DelayCursorMoved;
+import io.ternmq.shard.record.FeatureLevelRaised;
 import io.ternmq.shard.record.FirstSendChange;
 import io.ternmq.shard.record.FirstSendForgotten;
 import io.ternmq.shard.record.FirstSendNoted;
@@ -71,9 +73,14 @@ public final class ShardState {
     private final Map<String, Long> deletedTopics = new LinkedHashMap<>();
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
+    private FeatureLevel featureLevel = FeatureLevel.V0_1;
 
     public ShardState(StateEffects effects) {
         this.effects = effects;
+    }
+
+    public FeatureLevel featureLevel() {
+        return featureLevel;
     }
 
     public TopicTable topics() {
@@ -247,6 +254,7 @@ public final class ShardState {
      * @param position the log's committed position
      */
     public void publish(Catalog catalog, long position) {
+        catalog.publishFeatureLevel(featureLevel);
         if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty()) {
             catalog.advanceTo(position);
         } else {
@@ -289,6 +297,9 @@ public final class ShardState {
             progress.write(slice - PROGRESS_SLICES, out);
         } else if (slice == CURSOR_SLICE) {
             delayCursors.write(out);
+            if (featureLevel.isAtLeast(FeatureLevel.V0_2)) {
+                new FeatureLevelRaised(featureLevel).encode(out);
+            }
         } else if (slice == SETTING_SLICE) {
             settings.write(out);
         } else if (slice < LEASE_SLICES) {
@@ -320,6 +331,9 @@ public final class ShardState {
             progress.restore(in);
         } else if (slice == CURSOR_SLICE) {
             delayCursors.restore(in);
+            if (!in.isAtEnd()) {
+                apply(FeatureLevelRaised.decode(in));
+            }
         } else if (slice == SETTING_SLICE) {
             settings.restore(in);
         } else if (slice < LEASE_SLICES) {
@@ -369,9 +383,18 @@ public final class ShardState {
         }
     }
 
+    private void apply(FeatureLevelRaised raised) {
+        if (!featureLevel.isAtLeast(raised.level())) {
+            featureLevel = raised.level();
+            effects.raiseFeatureLevel(featureLevel);
+        }
+    }
+
     private void applySingleSlice(ControlRecord record, long position) {
         if (record instanceof LogTrimmed trimmed) {
             effects.trim(trimmed.position());
+        } else if (record instanceof FeatureLevelRaised raised) {
+            apply(raised);
         } else if (record instanceof DelayCursorMoved moved) {
             if (position >= stamps[CURSOR_SLICE]) {
                 delayCursors.apply(moved);

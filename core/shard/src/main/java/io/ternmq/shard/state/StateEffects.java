@@ -1,5 +1,7 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
+
 /** The side effects of state changes on the log. Called from {@code apply}, on the shard thread. */
 public interface StateEffects {
     /** Frees the index blocks of queues deleted by the record at the given position. */
@@ -9,4 +11,6 @@ public interface StateEffects {
 
     /** Deletes the messages of a queue before an offset. */
     default void trimQueue(int queueNo, long firstOffset) {}
+
+    default void raiseFeatureLevel(FeatureLevel level) {}
 }

@@ -311,7 +311,9 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
             log.enableEarlyAck();
         }
         try {
-            shard = Shard.lead(runtime.settingsToLead(number(), log), log, clock, nanoClock, events());
+            Catalog metadata = number() == 0 ? log.catalog() : all.get(0).catalog();
+            shard = Shard.lead(
+                    runtime.settingsToLead(number(), log, metadata.featureLevel()), log, clock, nanoClock, events());
         } catch (RuntimeException | Error e) {
             closeQuietly(log);
             throw e;

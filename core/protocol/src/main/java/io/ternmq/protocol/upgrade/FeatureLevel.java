@@ -1,0 +1,57 @@
+package io.ternmq.protocol.upgrade;
+
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+
+/**
+ * The set of formats that a server or cluster may write. It rises only when an operator finalizes an upgrade, so that
+ * the previous version can open the data until then.
+ */
+public enum FeatureLevel {
+    /** The formats of version 0.1. */
+    V0_1(2),
+    /** The formats of version 0.2. */
+    V0_2(3);
+
+    public static final FeatureLevel NEWEST = V0_2;
+
+    private final int number;
+
+    FeatureLevel(int number) {
+        this.number = number;
+    }
+
+    /** @throws IllegalArgumentException if this version has no level of that number */
+    public static FeatureLevel of(int number) {
+        for (FeatureLevel level : values()) {
+            if (level.number == number) {
+                return level;
+            }
+        }
+        throw new IllegalArgumentException(
+                "feature level: " + number + " (expected: " + V0_1.number + " to " + NEWEST.number + ")");
+    }
+
+    /** Returns the number that is stored, and shown to operators. */
+    public int number() {
+        return number;
+    }
+
+    public boolean isAtLeast(FeatureLevel other) {
+        return number >= other.number;
+    }
+
+    /**
+     * Rejects a feature that needs a higher level than this one.
+     *
+     * @param feature what the user asked for, with its value, such as {@code partitions: 5}
+     */
+    public void require(FeatureLevel needed, String feature) {
+        if (!isAtLeast(needed)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    feature + " needs feature level " + needed.number + ", but the level is " + number
+                            + "; upgrade every node, and run 'tern upgrade finalize'");
+        }
+    }
+}

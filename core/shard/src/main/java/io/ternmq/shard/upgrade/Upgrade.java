@@ -1,0 +1,57 @@
+package io.ternmq.shard.upgrade;
+
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.record.FeatureLevelRaised;
+import io.ternmq.shard.state.ShardState;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** Raises a shard's feature level, and then runs the {@link Conversion}s in their order. Shard thread only. */
+public final class Upgrade {
+    private final ShardState state;
+    private final Queue<Conversion> unfinished;
+    private long dueMs;
+
+    public Upgrade(ShardState state, List<Conversion> conversions) {
+        this.state = state;
+        this.unfinished = new ArrayDeque<>(conversions);
+    }
+
+    /** Raises the level for later commands, and returns whether it was lower. Every replica must support the level. */
+    public static boolean raise(Decision decision, FeatureLevel level) {
+        if (decision.state().featureLevel().isAtLeast(level)) {
+            return false;
+        }
+        decision.append(new FeatureLevelRaised(level));
+        return true;
+    }
+
+    /** Submits the next step if one is due, and returns the number of commands. */
+    public int decide(long nowMs, Consumer<Command> executor) {
+        if (nowMs < nextMs()) {
+            return 0;
+        }
+        dueMs = nowMs + Decision.RETRY_MS;
+        executor.accept(new InternalCommand(this::step));
+        return 1;
+    }
+
+    /** Returns when the next step is due, in epoch milliseconds. */
+    public long nextMs() {
+        return unfinished.isEmpty() || state.featureLevel() != FeatureLevel.NEWEST ? Long.MAX_VALUE : dueMs;
+    }
+
+    private void step(Decision decision) {
+        if (decision.hasSpace(Decision.RECORDS_BYTES)) {
+            if (unfinished.element().step(decision)) {
+                unfinished.remove();
+            }
+            dueMs = 0;
+        }
+    }
+}
