@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.Producer;
 import io.ternmq.RecallResult;
 import io.ternmq.Retry;
+import io.ternmq.Schedule;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
+import io.ternmq.TransactionChecker;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.runtime.EngineMQ;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -133,6 +137,40 @@ class DatabaseRepartitionTest {
 
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(handled.values()).containsExactly(List.of(1, 2)));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(DatabaseKind.class)
+    void anOperatorsCommitAndAScheduleFollowTheirKeys(DatabaseKind kind) throws SQLException {
+        DatabaseServer database = DatabaseServer.shared(kind);
+        try (TernMQ mq = TernMQ.at(database.url())
+                        .set("prefix", "own_")
+                        .transactions("shop", message -> TransactionChecker.Decision.UNKNOWN)
+                        .open();
+                Connection pausing = database.connect();
+                Statement statement = pausing.createStatement()) {
+            mq.admin().putTopic("own", 1);
+            pausing.setAutoCommit(false);
+            statement.execute("SELECT 1 FROM own_chore WHERE name = 'move' FOR UPDATE");
+            for (int key = 0; key < 4; key++) {
+                var unused = mq.prepare(message("own", key, 0));
+                mq.admin().schedules().put(Schedule.every("s" + key, Duration.ofDays(365), message("own", key, 1)));
+                mq.admin().schedules().run("s" + key);
+            }
+            mq.admin().putTopic("own", 5);
+            var transactions = EngineMQ.engineOf(mq).serverAdmin().transactions();
+            transactions.list(10).forEach(pending -> transactions.commit(pending.id()));
+            pausing.rollback();
+
+            await().atMost(PATIENCE)
+                    .until(() -> mq.admin().topic("own").orElseThrow().messages() == 8);
+            assertThat(mq.admin().messages("own").browse(MessageSelection.ALL).toList())
+                    .allSatisfy(stored -> assertThat(stored.partition())
+                            .isEqualTo(mq.send(Message.to("own")
+                                            .orderingGroup(
+                                                    stored.orderingGroup().orElseThrow()))
+                                    .partition()));
         }
     }
 

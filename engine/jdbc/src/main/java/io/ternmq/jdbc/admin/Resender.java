@@ -8,6 +8,8 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.SearchRules;
+import io.ternmq.engine.Futures;
+import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.sql.Dialect;
@@ -29,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Resends stored messages, without the properties that earlier deliveries added. Thread-safe. */
 final class Resender {
@@ -43,6 +46,8 @@ final class Resender {
             PropertyNames.LANE,
             PropertyNames.PRIORITY);
 
+    private static final int REDIRECTS_MAX = 8;
+
     private final AdminContext context;
     private final MessageIds ids;
     private final QueueSelector selector = QueueSelectors.byKeyOrInTurn();
@@ -55,11 +60,20 @@ final class Resender {
     /** Sends a copy with a new id. */
     SentMessage resend(LogEntry stored, String topic, MessageAdmin.Edit edit) {
         Map<String, String> properties = properties(stored, edit);
-        Partition partition = target(topic).route(selector, properties).partition();
         NewMessage copy = MessageRows.create(ids.next(), stored.row().sentMs(), properties, body(stored, edit));
-        long offset = context.await(context.parts().appender().append(partition, List.of(copy)))
-                .first();
-        return new SentMessage(copy.id(), topic, partition.id(), offset);
+        return context.await(append(topic, properties, copy, REDIRECTS_MAX));
+    }
+
+    private CompletableFuture<SentMessage> append(
+            String topic, Map<String, String> properties, NewMessage copy, int redirectsLeft) {
+        JdbcTopic target = target(topic);
+        Partition partition = target.route(selector, properties).partition();
+        CompletableFuture<SentMessage> sent = Futures.of(
+                        () -> context.parts().appender().append(partition, List.of(copy), target.routeSize(properties)))
+                .thenApply(position -> new SentMessage(copy.id(), topic, partition.id(), position.first()));
+        boolean isStale = context.await(
+                sent.handle((stored, failure) -> failure != null && failure.getCause() instanceof StaleRouteException));
+        return isStale && redirectsLeft > 0 ? append(topic, properties, copy, redirectsLeft - 1) : sent;
     }
 
     /**

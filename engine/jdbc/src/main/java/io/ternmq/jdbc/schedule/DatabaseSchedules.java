@@ -8,6 +8,7 @@ import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.PartitionMessage;
@@ -211,7 +212,9 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
                     .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic())));
             return new PartitionMessage(
                     topic.route(selector, message.properties()).id(),
-                    MessageRows.create(message.id(), message.sentMs(), message.properties(), message.body()));
+                    RouteMark.of(topic.routeSize(message.properties()))
+                            .inPropertiesOf(MessageRows.create(
+                                    message.id(), message.sentMs(), message.properties(), message.body())));
         });
         Entry entry = entry(name, after);
         long expected = knownVersion(name);

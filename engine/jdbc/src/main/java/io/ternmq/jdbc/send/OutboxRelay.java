@@ -265,7 +265,7 @@ public final class OutboxRelay {
 
     /** Reads the next page in the order of (due, seq), after the given position. */
     private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
-        String select = "SELECT w.seq, w.part, w.due, p.log, w.asked, p.topic,"
+        String select = "SELECT w.seq, w.part, w.due, p.log, " + RouteMark.OF_ROW + ", p.topic,"
                 + " CASE WHEN " + RouteMark.IS_SET
                 + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END"
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"

@@ -75,7 +75,8 @@ public final class PreparedMessages {
      */
     public CompletableFuture<HalfMessageHandle> prepare(
             JdbcPartition part, String group, String id, NewMessage message, RouteMark route) {
-        return waiting.put(part.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
+        NewMessage marked = dialect.version() < 3 ? message : route.inPropertiesOf(message);
+        return waiting.put(part.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), marked)
                 .thenApply(seq -> new Half(this, new SendReceipt(id, part.partition(), seq, Optional.empty()), route));
     }
 

@@ -221,7 +221,12 @@ public final class WaitingMessages {
     }
 
     boolean commit(Connection connection, long seq, String id, RouteMark route) throws SQLException {
-        return decide(connection, "UPDATE tern_waiting SET half = NULL, due = $now, asked = " + column(route), seq, id);
+        String unmark = column(route) == 0 ? "" : ", props = " + RouteMark.PLAIN_PROPS;
+        return decide(
+                connection,
+                "UPDATE tern_waiting SET half = NULL, due = $now, asked = " + column(route) + unmark,
+                seq,
+                id);
     }
 
     /** Deletes a half message. Completes with false if it was already committed or rolled back. */

@@ -54,8 +54,9 @@ record WaitingRoutes(Dialect dialect) {
         if (partitions.isEmpty()) {
             return Set.of();
         }
-        String select = "SELECT w.seq, w.asked, w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE "
-                + RouteMark.IS_SET + " AND w.due >= ? AND w.due <= ? AND p.topic = ? ORDER BY w.due, w.seq";
+        String select = "SELECT w.seq, " + RouteMark.OF_ROW
+                + ", w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE " + RouteMark.IS_SET
+                + " AND w.due >= ? AND w.due <= ? AND p.topic = ? ORDER BY w.due, w.seq";
         Statements.RowReader<Row> routed =
                 row -> new Row(row.getLong(1), new RouteMark(row.getInt(2)), route(row.getString(3), partitions));
         String lock = "SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE SKIP LOCKED";
@@ -72,7 +73,8 @@ record WaitingRoutes(Dialect dialect) {
             dialect.update(
                     connection,
                     "INSERT INTO tern_waiting (part, asked, due, id, sent_at, props, body)"
-                            + " SELECT ?, ?, due, id, sent_at, props, body FROM tern_waiting WHERE seq = ?",
+                            + " SELECT ?, ?, due, id, sent_at, " + RouteMark.PLAIN_PROPS
+                            + ", body FROM tern_waiting WHERE seq = ?",
                     ids.getOrDefault(row.target, 0),
                     row.mark.withRouteSize(partitions.size()).column(),
                     row.seq);
