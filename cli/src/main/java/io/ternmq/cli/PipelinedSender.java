@@ -15,10 +15,13 @@ import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.StaleRouteException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -60,10 +63,10 @@ final class PipelinedSender {
     private boolean mayBeStored;
 
     /**
-     * Whether the server has accepted the current route. Until then, messages with a key are sent one at a time, because
-     * a later one could overtake one that is redirected.
+     * The routes that their shards have accepted. Each shard learns of a change at its own time, so a message with another
+     * route is sent alone: a later one could overtake it while it is redirected.
      */
-    private boolean isRouteConfirmed;
+    private final Set<QueueAccess.PreparedSend.Route> confirmed = new HashSet<>();
 
     /**
      * @param timeout the timeout of one attempt
@@ -92,7 +95,7 @@ final class PipelinedSender {
     /** @throws TernMQException if a message passed to a previous call was rejected */
     void send(CliMessage message) {
         QueueAccess.PreparedSend prepared = sender.apply(message);
-        boolean isProbe = prepared.isRoutedByKey() && !isRouteConfirmed;
+        boolean isProbe = prepared.route() != null && !confirmed.contains(prepared.route());
         if (isProbe) {
             flush();
         }
@@ -100,7 +103,7 @@ final class PipelinedSender {
         inFlightBytes += message.body().length;
         if (isProbe) {
             flush();
-            isRouteConfirmed = true;
+            confirmed.add(Objects.requireNonNull(prepared.route()));
         }
         while (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
             awaitOldest();
@@ -167,7 +170,7 @@ final class PipelinedSender {
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
             if (cause instanceof StaleRouteException && redirectCount < REDIRECTS_MAX) {
-                isRouteConfirmed = false;
+                confirmed.clear();
                 LockSupport.parkNanos(redirectCount == 0 ? 0 : REDIRECT_INTERVAL_NS);
                 return outcome(message, message.redirect(), redirectCount + 1);
             }

@@ -36,10 +36,13 @@ public interface QueueAccess extends AutoCloseable {
          */
         CompletableFuture<RawSendResult> sendUnlessStored();
 
-        /** Returns whether this client has chosen the partition by a key, so that the send can be redirected. */
-        default boolean isRoutedByKey() {
-            return false;
+        /** Returns null unless this client has chosen the partition by a key, so that the send can be redirected. */
+        default @Nullable Route route() {
+            return null;
         }
+
+        /** The shard that a key has selected, among this many partitions. */
+        record Route(String broker, int size) {}
 
         /**
          * Sends the message again after a {@link io.ternmq.engine.StaleRouteException}, to the partition that its key

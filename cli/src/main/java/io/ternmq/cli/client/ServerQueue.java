@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@link QueueAccess} for a server or cluster. */
 public final class ServerQueue implements QueueAccess {
@@ -42,8 +43,10 @@ public final class ServerQueue implements QueueAccess {
         }
 
         @Override
-        public boolean isRoutedByKey() {
-            return message.routeSize() > 0;
+        public @Nullable Route route() {
+            return message.routeSize() == 0
+                    ? null
+                    : new Route(message.partition().broker(), message.routeSize());
         }
 
         @Override

@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /** {@link QueueAccess} for a queue in a database. Thread-safe. */
 public final class DatabaseQueueAccess implements QueueAccess {
@@ -175,8 +176,8 @@ public final class DatabaseQueueAccess implements QueueAccess {
         }
 
         @Override
-        public boolean isRoutedByKey() {
-            return routeSize > 0;
+        public @Nullable Route route() {
+            return routeSize == 0 ? null : new Route(partition.broker(), routeSize);
         }
 
         @Override

@@ -40,7 +40,7 @@ final class HttpContract {
             List.of("POST", "topics/known/messages/batch", "{\"messages\":[null]}", "messages.[0]"),
             List.of(
                     "POST",
-                    "topics/known/messages/batch",
+                    "topics/known/messages/batch?by-key=false",
                     "{\"messages\":[{\"orderingKey\":\"a\"},{\"orderingKey\":\"b\"}]}",
                     "orderingKey"),
             List.of("POST", "topics/known/messages?delay=9999999999999999d", "{}", "delay"),
@@ -193,7 +193,7 @@ final class HttpContract {
         List<String> messages = IntStream.range(0, 140)
                 .mapToObj(i -> "{\"%s\":\"k%d\"}".formatted(i % 2 == 0 ? "key" : "orderingKey", i % 70))
                 .toList();
-        JsonNode receipts = api.json("POST", path + "/batch?by-key", "{\"messages\":" + messages + "}")
+        JsonNode receipts = api.json("POST", path + "/batch", "{\"messages\":" + messages + "}")
                 .get("items");
         for (int i = 0; i < 70; i += 7) {
             JsonNode alone = api.json("POST", path, messages.get(i));
@@ -202,6 +202,13 @@ final class HttpContract {
             assertThat(receipts.get(i + 70).get("offset").asLong())
                     .isEqualTo(receipts.get(i).get("offset").asLong() + 1);
         }
+
+        assertThat(Set.copyOf(api.json(
+                                "POST",
+                                path + "/batch?by-key=false",
+                                "{\"messages\":[{\"key\":\"k0\"},{\"key\":\"k1\"},{\"key\":\"k2\"}]}")
+                        .findValuesAsText("partition")))
+                .hasSize(1);
 
         String delayedPair = "{\"key\":\"b\",\"delay\":\"1h\"},{\"key\":\"b\"}]}";
         assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[" + delayedPair)

@@ -50,7 +50,8 @@ public final class SendResource {
             "priority", 0, Integer.MAX_VALUE, "A priority topic delivers higher priorities first; 0 by default.");
     private static final Parameter<Boolean> BY_KEY = Parameter.flag(
             "by-key",
-            "Sends each message to the partition of its own key. Only the messages of one key are then atomic.");
+            "Sends each message to the partition of its own key. Only the messages of one key are then atomic. "
+                    + "The default if the keys differ and no partition or broker is chosen.");
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
@@ -160,6 +161,7 @@ public final class SendResource {
             throw ProblemException.invalid(BY_KEY.name(), "true", "none, as a partition or a broker is chosen");
         }
         if (!isByKey
+                && (call.has(BY_KEY) || call.has(HttpCall.BROKER))
                 && !call.has(PARTITION)
                 && messages.stream()
                         .map(MessageBody::orderingKey)
@@ -170,7 +172,7 @@ public final class SendResource {
             throw ProblemException.invalid(
                     "orderingKey",
                     "differs within the batch",
-                    "that of the first message: without by-key, a batch goes to one partition");
+                    "that of the first message: this batch goes to one partition");
         }
         long nowMs = clock.time();
         List<Outgoing> bodies =
@@ -198,7 +200,7 @@ public final class SendResource {
         };
         Callback<Sent> callback = call.then(respond, shards::problem, shards::unknownSend);
         var caller = call.client();
-        if (isList && call.get(BY_KEY, false)) {
+        if (isList && call.get(BY_KEY, SplitSend.isNeeded(send))) {
             new SplitSend(send, (part, stored) -> messaging.send(caller, part, stored), callback).start();
         } else {
             messaging.send(caller, send, callback);

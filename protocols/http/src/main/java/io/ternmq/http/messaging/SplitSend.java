@@ -43,6 +43,16 @@ final class SplitSend {
         this.parts = indexes.values().iterator();
     }
 
+    /** Returns whether the first message would take another key to the wrong partition. */
+    static boolean isNeeded(Send batch) {
+        String first = batch.messages().get(0).routingKey();
+        return batch.broker() == null
+                && batch.queueId() == Send.ANY_QUEUE
+                && batch.messages().stream()
+                        .map(Outgoing::routingKey)
+                        .anyMatch(key -> key != null && !key.equals(first));
+    }
+
     /** The first key goes alone, because it may create the topic or show that the caller cannot send to it. */
     void start() {
         send(parts.next());
