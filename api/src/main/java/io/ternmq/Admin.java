@@ -370,6 +370,25 @@ public interface Admin {
         throw unsupported("setReplicas");
     }
 
+    /**
+     * Returns the feature level, which decides the formats that are written: 2 for those of version 0.1, and 3 for
+     * those of version 0.2. A database queue has none.
+     */
+    default int featureLevel() {
+        throw unsupported("featureLevel");
+    }
+
+    /**
+     * Raises the feature level to the newest that the server supports, and returns once every shard has it. <b>The
+     * previous version cannot open the data afterwards.</b> Needs the role admin. Safe to repeat.
+     *
+     * @return false if the upgrade had been finalized already
+     * @throws TernMQException if a node is unreachable or runs an earlier version; the message names it
+     */
+    default boolean finalizeUpgrade() {
+        throw unsupported("finalizeUpgrade");
+    }
+
     private UnsupportedException unsupported(String operation) {
         return new UnsupportedException(
                 operation + " on a " + getClass().getName() + " is not supported; use TernMQ.admin()");

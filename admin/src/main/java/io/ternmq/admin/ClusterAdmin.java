@@ -36,6 +36,20 @@ public interface ClusterAdmin {
     @Audited(value = "cluster set-replicas", parameters = "replicas")
     boolean setReplicas(int replicas);
 
+    /** Returns the feature level. If shards differ, because finalizing was interrupted, it is their lowest. */
+    UpgradeStatus upgradeStatus();
+
+    /**
+     * Raises the feature level, and returns once every shard has it. Versions without that level cannot open the data
+     * afterwards. Every node must be running, and support the level. Safe to repeat.
+     *
+     * @param level from the current level to {@link UpgradeStatus#newestLevel}
+     * @return false if the level had been raised already
+     */
+    @Requires(Role.ADMIN)
+    @Audited(value = "upgrade finalize", parameters = "level")
+    boolean finalizeUpgrade(int level);
+
     /**
      * Measures a node's disk, clock, resources and certificates. Takes up to a few seconds.
      *
@@ -61,6 +75,16 @@ public interface ClusterAdmin {
      */
     @Audited(value = "server writes", parameters = "offered")
     void offerWrites(boolean offered);
+
+    /**
+     * @param level the feature level, which decides the formats that are written
+     * @param newestLevel the highest level that the server's version supports
+     */
+    record UpgradeStatus(int level, int newestLevel) {
+        public UpgradeStatus merge(UpgradeStatus other) {
+            return new UpgradeStatus(Math.min(level, other.level), Math.min(newestLevel, other.newestLevel));
+        }
+    }
 
     /**
      * @param address its client address

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 final class CommandTree {
 
     static final Set<String> ONLY_FOR_SERVERS =
-            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings", "mqtt");
+            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings", "mqtt", "upgrade");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -58,6 +58,7 @@ final class CommandTree {
                         "Shows and manages the nodes of a cluster.",
                         context.serverParts().cluster(context),
                         arguments));
+        commands.put("upgrade", () -> upgrade(arguments));
         commands.put("user", () -> new CommandLine(new UserCommands(context)));
         commands.put("grant", () -> new CommandLine(new GrantCommands(context)));
         commands.put("token", () -> new CommandLine(new TokenCommands(context)));
@@ -119,6 +120,13 @@ final class CommandTree {
         commands.put("move", () -> new CommandLine(new TimerMoveCommand(context)));
         commands.put("cancel", () -> new CommandLine(new TimerCancelCommand(context)));
         return family("Lists, reschedules and cancels pending delayed messages.", commands, arguments);
+    }
+
+    private CommandLine upgrade(List<String> arguments) {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("status", () -> new CommandLine(new UpgradeStatusCommand(context)));
+        commands.put("finalize", () -> new CommandLine(new UpgradeFinalizeCommand(context)));
+        return family("Shows and raises the feature level after an upgrade.", commands, arguments);
     }
 
     private static CommandLine family(String doc, Map<String, Supplier<CommandLine>> commands, List<String> arguments) {

@@ -249,7 +249,10 @@ final class CopyCommand extends LeafCommand {
         } else {
             engine = EngineMQ.engineOf(closeLater(
                     address.startsWith(FILE)
-                            ? TernMQ.at(address).set("retention.time", KEEP_ALL).open()
+                            ? TernMQ.at(address)
+                                    .set("retention.time", KEEP_ALL)
+                                    .set("upgrade.finalize", "false")
+                                    .open()
                             : options.api(context, Map.of())));
         }
         return new CopyEndpoint(engine, requestTimeout, options.isDatabase());

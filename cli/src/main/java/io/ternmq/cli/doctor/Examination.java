@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ClusterAdmin.NodeStatus;
+import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
@@ -56,6 +57,7 @@ public final class Examination {
         attempt("health", "", this::health);
         if (admin.capabilities().contains(Capability.CLUSTER)) {
             attempt("nodes", "", this::inspectNodes);
+            attempt("upgrade", "", this::upgrade);
         } else {
             findings.accept(Finding.skip("node", "disks, clocks and backups are checked only for a TernMQ server"));
         }
@@ -75,6 +77,27 @@ public final class Examination {
         List<NodeStatus> nodes = admin.cluster().nodes();
         addresses(nodes).forEach(node -> attempt("node", node, () -> inspect(node)));
         ZoneCheck.of(nodes).forEach(findings);
+    }
+
+    private void upgrade() {
+        UpgradeStatus status;
+        try {
+            status = admin.cluster().upgradeStatus();
+        } catch (AdminException rejected) {
+            if (!rejected.code().equals("unsupported")) {
+                throw rejected;
+            }
+            findings.accept(Finding.skip("upgrade", "a node runs a version without feature levels"));
+            return;
+        }
+        String level = "feature level " + status.level();
+        findings.accept(
+                status.level() == status.newestLevel()
+                        ? Finding.ok("upgrade", level)
+                        : Finding.warn(
+                                "upgrade",
+                                level + " of " + status.newestLevel() + ", so the newest features are off",
+                                "once you no longer need to return to the previous version, run 'tern upgrade finalize'"));
     }
 
     private void backups() {

@@ -77,7 +77,7 @@ final class LogPins implements AutoCloseable {
     private PinnedLog describe(long id, LogPin log, long timeMs) {
         return new PinnedLog(
                 id,
-                DataFormat.CURRENT,
+                DataFormat.of(shard.broker().catalog().featureLevel()),
                 log.logId(),
                 timeMs,
                 log.extents().stream()

@@ -1,5 +1,10 @@
 package io.ternmq.log;
 
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,11 +25,32 @@ public final class DataFormat {
     public static final String RESCUING = "rescue.incomplete";
 
     /** The highest format that this version opens. A directory without the file has format 1. */
-    public static final int CURRENT = 1;
+    public static final int CURRENT = 2;
 
     private static final int BYTES_MAX = 16;
 
     private DataFormat() {}
+
+    /** Returns the format of data at this level. */
+    public static int of(FeatureLevel level) {
+        return level.isAtLeast(FeatureLevel.V0_2) ? CURRENT : 1;
+    }
+
+    /** Stores the level's format in a directory that has passed {@link #check}, atomically. Thread-safe. */
+    public static synchronized void raise(Path directory, FeatureLevel level) throws IOException {
+        if (read(directory) >= of(level)) {
+            return;
+        }
+        LogDirectory root = DiskDirectory.open(directory);
+        String temporary = FILE + ".tmp";
+        root.delete(temporary);
+        try (StorageFile file = root.open(temporary, OpenMode.CREATE)) {
+            file.write(StandardCharsets.US_ASCII.encode(of(level) + "\n"), 0);
+            file.fsync();
+        }
+        root.rename(temporary, FILE);
+        root.fsync();
+    }
 
     /**
      * Checks that this version can open the directory, which need not exist. Writes nothing.
@@ -43,9 +69,18 @@ public final class DataFormat {
         if (Files.exists(directory.resolve(RESTORING))) {
             throw new LogOpenException(directory + ": its restore has not finished; repeat the 'tern restore' command");
         }
+        int format = read(directory);
+        if (format > CURRENT) {
+            throw new LogOpenException(directory + " has format " + format + " (expected: at most " + CURRENT
+                    + "; it was written by a newer TernMQ). Nothing was changed; start the newer version, or restore a"
+                    + " backup that this version took");
+        }
+    }
+
+    private static int read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.isRegularFile(file)) {
-            return;
+            return 1;
         }
         String text = Files.size(file) > BYTES_MAX
                 ? ""
@@ -53,10 +88,6 @@ public final class DataFormat {
         if (!text.matches("[0-9]{1,9}")) {
             throw new LogOpenException(file + " is corrupt; delete it if no newer TernMQ has used this directory");
         }
-        if (Integer.parseInt(text) > CURRENT) {
-            throw new LogOpenException(directory + " has format " + text + " (expected: at most " + CURRENT
-                    + "; it was written by a newer TernMQ). Nothing was changed; start the newer version, or restore a"
-                    + " backup that this version took");
-        }
+        return Integer.parseInt(text);
     }
 }

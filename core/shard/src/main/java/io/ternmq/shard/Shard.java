@@ -13,10 +13,13 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
@@ -26,6 +29,7 @@ import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.transaction.Transactions;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -131,6 +135,18 @@ public final class Shard implements AutoCloseable {
         if (log.readOnlyReason() != null) {
             log.acceptCorruption();
             loop.begin();
+        }
+    }
+
+    /**
+     * Raises the only shard of an unreplicated queue to the newest feature level, unless it cannot be written. Call
+     * before {@link #start}.
+     */
+    public void finalizeUpgrade() {
+        if (!catalog.featureLevel().isAtLeast(FeatureLevel.NEWEST)
+                && log.readOnlyReason() == null
+                && log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            loop.commitNow(new InternalCommand(decision -> Upgrade.raise(decision, FeatureLevel.NEWEST)));
         }
     }
 

@@ -202,6 +202,20 @@ final class ShardLoop {
         }
     }
 
+    /** Runs a command before the first iteration, unless the disk is full. A failed write stops the shard. */
+    void commitNow(InternalCommand command) {
+        if (unwritten) {
+            return;
+        }
+        try {
+            batch.clear(nowMs);
+            batch.add(command);
+            commit();
+        } catch (RuntimeException e) {
+            stop(e);
+        }
+    }
+
     private void evictExcessLeases() {
         boolean hasMoved = false;
         while (!unwritten && leases.evictExcess(hasMoved, batch::add)) {

@@ -1,11 +1,16 @@
 package io.ternmq.embedded;
 
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.spi.Address;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,12 +20,15 @@ final class EmbeddedEvents implements ShardListener {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEvents.class);
 
     private final Address address;
+    private final @Nullable Path directory;
     private final CallbackThread callbacks;
     private final CommittedReplies replies;
     private volatile boolean isDiskFull;
 
-    EmbeddedEvents(Address address, CallbackThread callbacks, CommittedReplies replies) {
+    /** @param directory null for a queue in memory */
+    EmbeddedEvents(Address address, @Nullable Path directory, CallbackThread callbacks, CommittedReplies replies) {
         this.replies = replies;
+        this.directory = directory;
         this.address = address;
         this.callbacks = callbacks;
     }
@@ -34,6 +42,17 @@ final class EmbeddedEvents implements ShardListener {
     public void batchCompleted() {
         replies.flush();
         callbacks.wake();
+    }
+
+    @Override
+    public void featureLevelRaised(FeatureLevel level) {
+        try {
+            if (directory != null) {
+                DataFormat.raise(directory, level);
+            }
+        } catch (IOException e) { // an older version still rejects the log itself
+            LOG.warn("Failed to store the format of '{}', retrying when it is next opened: {}", address, e.toString());
+        }
     }
 
     @Override

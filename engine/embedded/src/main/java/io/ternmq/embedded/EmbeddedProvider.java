@@ -78,12 +78,15 @@ public final class EmbeddedProvider implements EngineProvider {
         CallbackThread callbacks = new CallbackThread("ternmq-callbacks");
         CommittedReplies replies = new CommittedReplies();
         try {
-            EmbeddedEvents events = new EmbeddedEvents(address, callbacks, replies);
+            Path directory = inMemory ? null : FileAddress.directory(address);
+            EmbeddedEvents events = new EmbeddedEvents(address, directory, callbacks, replies);
             Shard shard = openShard(address, settings, time, events);
             handleCorruption(shard, address, settings);
+            if (settings.finalizesUpgrade()) {
+                shard.finalizeUpgrade();
+            }
             EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
             var readers = new ReaderThreads();
-            Path directory = inMemory ? null : FileAddress.directory(address);
             var node = new EmbeddedNode(access, replies, readers, time, options.instance(), directory, settings);
             return EngineMQ.of(
                     new EmbeddedEngine(access, node, readers, settings, options, time, events::isDiskFull), options);

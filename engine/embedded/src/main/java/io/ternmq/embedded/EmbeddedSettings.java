@@ -28,6 +28,7 @@ import java.util.TreeSet;
  * @param transactionTimeout {@code transaction.timeout}: the delay before the first transaction check of a prepared
  *     message, such as {@code 6s}. A transaction that is still open is not checked
  * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
+ * @param finalizesUpgrade {@code upgrade.finalize}: whether opening raises the feature level of existing data
  * @param backups {@code backup.destination}, {@code backup.interval}, {@code backup.keep} and {@code backup.rate}, as
  * for a server
  * @param grace {@code backup.grace}, as for a server; 0 by default for {@code mem:}
@@ -43,6 +44,7 @@ record EmbeddedSettings(
         long memoryBytes,
         Duration transactionTimeout,
         boolean acceptCorruption,
+        boolean finalizesUpgrade,
         BackupSettings backups,
         Duration grace) {
 
@@ -55,6 +57,7 @@ record EmbeddedSettings(
             "memory",
             "transaction.timeout",
             "accept-damage",
+            "upgrade.finalize",
             "backup.destination",
             "backup.interval",
             "backup.keep",
@@ -108,7 +111,8 @@ record EmbeddedSettings(
                 inMemory ? memoryPart / CHECKPOINTS_PER_PART : log.checkpoint().bytes(),
                 memoryBytes,
                 duration(settings, "transaction.timeout", TRANSACTION_TIMEOUT),
-                parseBoolean(settings.getOrDefault("accept-damage", "false")),
+                flag(settings, "accept-damage", false),
+                flag(settings, "upgrade.finalize", true),
                 new BackupSettings(
                         settings.getOrDefault("backup.destination", ""),
                         duration(settings, "backup.interval", Duration.ZERO).toMillis(),
@@ -149,11 +153,12 @@ record EmbeddedSettings(
         };
     }
 
-    private static boolean parseBoolean(String value) {
+    private static boolean flag(Map<String, String> settings, String name, boolean defaultValue) {
+        String value = settings.getOrDefault(name, Boolean.toString(defaultValue));
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException("accept-damage: '" + value + "' (expected: true or false)");
+            default -> throw new IllegalArgumentException(name + ": '" + value + "' (expected: true or false)");
         };
     }
 

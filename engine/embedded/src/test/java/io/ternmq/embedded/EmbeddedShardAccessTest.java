@@ -50,7 +50,7 @@ class EmbeddedShardAccessTest {
                     directory,
                     time.clock(),
                     time,
-                    new EmbeddedEvents(Address.parse("mem:"), callbacks, new CommittedReplies()));
+                    new EmbeddedEvents(Address.parse("mem:"), null, callbacks, new CommittedReplies()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -82,7 +82,7 @@ class ReadsTest {
                 MemoryDirectory.of(settings.memoryBytes()),
                 time.clock(),
                 time,
-                new EmbeddedEvents(Address.parse("mem:"), callbacks, replies));
+                new EmbeddedEvents(Address.parse("mem:"), null, callbacks, replies));
         var access = new EmbeddedShardAccess(shard, time, callbacks);
         var readers = new ReaderThreads();
         var node = new EmbeddedNode(access, replies, readers, time, "", null, settings);

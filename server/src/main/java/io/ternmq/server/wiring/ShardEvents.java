@@ -1,8 +1,12 @@
 package io.ternmq.server.wiring;
 
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardListener;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -15,6 +19,7 @@ public final class ShardEvents implements ShardListener {
 
     private static final long MIB = 1024 * 1024;
 
+    private final Path dataDirectory;
     private final CommittedReplies replies;
     private final Predicate<Throwable> isExpectedEnd;
     private final ClusterListener clusterListener;
@@ -48,8 +53,8 @@ public final class ShardEvents implements ShardListener {
         void onDiskFull(boolean isFull);
     }
 
-    public ShardEvents(CommittedReplies replies) {
-        this(replies, cause -> false, ClusterListener.NONE);
+    public ShardEvents(Path dataDirectory, CommittedReplies replies) {
+        this(dataDirectory, replies, cause -> false, ClusterListener.NONE);
     }
 
     /**
@@ -57,7 +62,12 @@ public final class ShardEvents implements ShardListener {
      *
      * @param isExpectedEnd tests whether the shard stopped because of a leader change
      */
-    public ShardEvents(CommittedReplies replies, Predicate<Throwable> isExpectedEnd, ClusterListener clusterListener) {
+    public ShardEvents(
+            Path dataDirectory,
+            CommittedReplies replies,
+            Predicate<Throwable> isExpectedEnd,
+            ClusterListener clusterListener) {
+        this.dataDirectory = dataDirectory;
         this.replies = replies;
         this.isExpectedEnd = isExpectedEnd;
         this.clusterListener = clusterListener;
@@ -66,6 +76,15 @@ public final class ShardEvents implements ShardListener {
     @Override
     public void batchCompleted() {
         replies.flush();
+    }
+
+    @Override
+    public void featureLevelRaised(FeatureLevel level) {
+        try {
+            DataFormat.raise(dataDirectory, level);
+        } catch (IOException e) { // an older version still rejects the log itself
+            LOG.warn("Failed to store the format of {}, retrying at the next start: {}", dataDirectory, e.toString());
+        }
     }
 
     @Override

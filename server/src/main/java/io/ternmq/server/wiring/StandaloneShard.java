@@ -47,7 +47,7 @@ public final class StandaloneShard implements MetadataShardView, PeerShardReader
     StandaloneShard(NodeRuntime runtime, ShardPlan plan, List<StandaloneShard> earlier) throws IOException {
         this.plan = plan;
         ShardSettings settings = plan.storage().withMemory(runtime.budget());
-        var events = new ShardEvents(replies);
+        var events = new ShardEvents(runtime.plan().dataDirectory(), replies);
         var directory = DiskDirectory.open(plan.logDirectory());
         this.log = ShardLog.open(settings, directory, runtime.clock(), events);
         try {

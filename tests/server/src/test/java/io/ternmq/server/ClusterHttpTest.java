@@ -402,6 +402,8 @@ class ClusterHttpTest {
                         "get /api/v1/cluster/shards",
                         "put /api/v1/cluster/shards",
                         "put /api/v1/cluster/replicas",
+                        "get /api/v1/cluster/upgrade",
+                        "put /api/v1/cluster/upgrade",
                         "get /api/v1/nameserver/brokers",
                         "get /health",
                         "get /health/live",

@@ -16,7 +16,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.SettingPut;
-import io.ternmq.shard.upgrade.Upgrade;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -73,10 +72,7 @@ public final class MetadataReplicator {
             ShardAccess shard, MetadataSnapshot snapshot, BiPredicate<String, BooleanSupplier> attempt) {
         Catalog target = shard.catalog();
         if (snapshot.featureLevel() > target.featureLevel().number()) {
-            shard.change(decision -> {
-                decision.requireSpace(Decision.RECORDS_BYTES);
-                Upgrade.raise(decision, FeatureLevel.of(snapshot.featureLevel()));
-            });
+            FeatureLevelRecorder.raise(shard, FeatureLevel.of(snapshot.featureLevel()));
         }
         delete(shard, snapshot.deletions());
         if (!change(shard, snapshot, decision -> {})) {

@@ -4,6 +4,7 @@ import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,11 @@ public interface Cluster {
 
     /** See {@link ClusterAdmin#setReplicas}. */
     CompletableFuture<Boolean> setReplicas(int replicas);
+
+    /** Asks every node now, and fails with a {@link RejectedException} unless all of them support the level. */
+    default CompletableFuture<Boolean> requireSupport(FeatureLevel level) {
+        return CompletableFuture.completedFuture(true);
+    }
 
     /** See {@link ClusterAdmin#inspect}. A standalone server inspects itself on the calling thread. */
     CompletableFuture<NodeReport> inspect(String address);

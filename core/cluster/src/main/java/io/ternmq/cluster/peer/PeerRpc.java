@@ -56,7 +56,7 @@ public enum PeerRpc {
 
     /** Returns the Raft configuration for a node that skips entries: {@link ConfigurationQuery}. */
     CONFIGURATION("io.ternmq.Configuration", "Get"),
-    /** Returns the newest feature level of log entries that the node reads: {@code FollowerVersions}. */
+    /** Returns the newest feature level that the node supports: {@link LevelQuery}. */
     APPENDS("io.ternmq.Appends", "Version");
 
     private static final long RESPONSE_TIMEOUT_MS = 5_000;

@@ -2,8 +2,9 @@ package io.ternmq.cluster.raft;
 
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.config.NodeMembership;
-import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.LevelQuery;
 import io.ternmq.cluster.peer.PeerThreads;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
@@ -16,11 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks followers whether they read record batches, and remembers their last responses. Thread-safe. */
 final class FollowerVersions {
-    /** The feature level of log entries with record batches. */
-    static final int FEATURE_LEVEL = 2;
-
-    private static final long TIMEOUT_MS = 5_000;
-
     private final Set<RaftPeerId> upgraded = ConcurrentHashMap.newKeySet();
     private final Set<RaftPeerId> older = ConcurrentHashMap.newKeySet();
 
@@ -31,9 +27,8 @@ final class FollowerVersions {
 
     private boolean ask(RaftPeerId leader, RaftPeer follower, @Nullable NodeIdentity identity) {
         try {
-            String level =
-                    PeerRpc.APPENDS.call(NodeMembership.address(follower), identity, leader.toString(), TIMEOUT_MS);
-            if (level == null || Integer.parseInt(level) < FEATURE_LEVEL) {
+            if (!LevelQuery.supports(
+                    NodeMembership.address(follower), identity, leader.toString(), FeatureLevel.V0_1)) {
                 upgraded.remove(follower.getId());
                 older.add(follower.getId());
                 return false;
@@ -52,7 +47,7 @@ final class FollowerVersions {
             upgraded.add(RaftPeerId.valueOf(leaderId));
             older.remove(RaftPeerId.valueOf(leaderId));
         }
-        return Integer.toString(FEATURE_LEVEL);
+        return LevelQuery.response();
     }
 
     boolean hasOlderMember(RaftServer.Division member) {

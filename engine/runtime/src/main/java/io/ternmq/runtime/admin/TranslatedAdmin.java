@@ -311,6 +311,17 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public int featureLevel() {
+        return calls.read(admin -> admin.cluster().upgradeStatus().level());
+    }
+
+    @Override
+    public boolean finalizeUpgrade() {
+        return calls.read(admin ->
+                admin.cluster().finalizeUpgrade(admin.cluster().upgradeStatus().newestLevel()));
+    }
+
+    @Override
     public boolean setReplicas(int replicas) {
         return calls.read(admin -> admin.cluster().setReplicas(replicas));
     }

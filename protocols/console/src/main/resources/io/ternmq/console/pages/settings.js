@@ -15,6 +15,7 @@ export const Settings = defineComponent(() => {
   const settings = useLoaded(() => 0, (signal) => get('settings', {}, signal), { every: 3000 });
   const identity = useLoaded(() => 0, (signal) => get('server', {}, signal));
   const shards = useLoaded(() => 0, (signal) => (has('cluster') ? get('cluster/shards', {}, signal) : Promise.resolve(null)));
+  const upgrade = useLoaded(() => 0, (signal) => (has('cluster') ? get('cluster/upgrade', {}, signal) : Promise.resolve(null)));
   const host = useLoaded(() => 0, (signal) => get('host', {}, signal), { every: 10000 });
 
   return () => {
@@ -25,11 +26,14 @@ export const Settings = defineComponent(() => {
     const server = identity.data;
     return [
       head(t('Settings'), null, [
+        upgrade.data && upgrade.data.level < upgrade.data.newestLevel && hasRole('admin')
+          && button(t('Finalize upgrade'), () => finalizeUpgrade(upgrade.data.newestLevel, upgrade.reload)),
         shards.data && hasRole('operator') && button(t('Add shard'), () => addShard(shards.data.count + 1, shards.reload)),
         button(t('Export definitions'), exportDefinitions), button(t('Import'), importDefinitions),
       ]),
       card(t('Server'), null, h('div', { class: 'pad' }, facts([
         [t('Version'), server && server.product + ' ' + server.version],
+        ...(upgrade.data ? [[t('Feature level'), String(upgrade.data.level)]] : []),
         [t('Name'), server && server.broker + ' · ' + server.cluster],
         [t('Advertised address'), server && mono(server.address)],
         ...(shards.data ? [[t('Shards'), String(shards.data.count)]] : []),
@@ -81,6 +85,19 @@ function reset(one, done) {
     async submit() {
       await del(path`settings/${one.key}`);
       say(t('Saved {name}', { name: one.key }));
+      done();
+    },
+  });
+}
+
+function finalizeUpgrade(level, done) {
+  ask({
+    title: t('Finalize upgrade'),
+    text: t('The feature level rises to {n}. The previous version cannot open the data afterwards.', { n: level }),
+    action: t('Finalize upgrade'),
+    async submit() {
+      await put('cluster/upgrade', { level });
+      say(t('The upgrade is final'));
       done();
     },
   });

@@ -71,6 +71,7 @@ export default {
   'alert rule set': '设置告警规则',
   'alert silence': '静默告警',
   'alert silence delete': '结束静默',
+  'upgrade finalize': '完成升级',
   'cluster add-shard': '添加分片',
   'cluster remove': '移除节点',
   'cluster set-replicas': '修改副本数',

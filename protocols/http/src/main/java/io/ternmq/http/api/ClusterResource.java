@@ -3,6 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ public final class ClusterResource {
     private static final String NODE = NODES + "/{node}";
     private static final String SHARDS = HttpCall.BASE + "/cluster/shards";
     private static final String REPLICAS = HttpCall.BASE + "/cluster/replicas";
+    private static final String UPGRADE = HttpCall.BASE + "/cluster/upgrade";
     private static final String WRITES = HttpCall.BASE + "/server/writes";
 
     private ClusterResource() {}
@@ -23,6 +25,9 @@ public final class ClusterResource {
 
     /** The number of nodes that store each shard. */
     public record ReplicasPerShard(int count) {}
+
+    /** The feature level to finalize. */
+    public record FinalLevel(int level) {}
 
     /** The number of shards. */
     public record Shards(int count) {}
@@ -63,6 +68,18 @@ public final class ClusterResource {
                         .accepts(ReplicasPerShard.class)
                         .audited()
                         .responds(ReplicasPerShard.class, ClusterResource::setReplicas),
+                Operation.get(UPGRADE, "Returns the feature level, and the newest one that the server supports.")
+                        .returns(
+                                ClusterAdmin.UpgradeStatus.class,
+                                (call, admin) -> admin.cluster().upgradeStatus()),
+                Operation.put(
+                                UPGRADE,
+                                "Finalizes an upgrade by raising the feature level. The previous version cannot open "
+                                        + "the data afterwards. All nodes must be running.")
+                        .accepts(FinalLevel.class)
+                        .requires(RequiredRole.ADMIN)
+                        .audited()
+                        .responds(ClusterAdmin.UpgradeStatus.class, ClusterResource::finalizeUpgrade),
                 Operation.get(WRITES, "Returns whether the server's topics are advertised to producers.")
                         .returns(
                                 Writes.class,
@@ -75,6 +92,14 @@ public final class ClusterResource {
                         .audited()
                         .responds(Writes.class, ClusterResource::setWrites)
                         .perShard());
+    }
+
+    private static void finalizeUpgrade(HttpCall call) {
+        FinalLevel requested = call.body(FinalLevel.class);
+        call.respond(admin -> {
+            boolean unused = admin.cluster().finalizeUpgrade(requested.level);
+            return admin.cluster().upgradeStatus();
+        });
     }
 
     private static void setWrites(HttpCall call) {

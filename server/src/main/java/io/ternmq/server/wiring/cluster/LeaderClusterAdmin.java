@@ -10,6 +10,7 @@ import io.ternmq.cluster.control.ClusterControl;
 import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class LeaderClusterAdmin implements Cluster {
 
     private final ClusterSettings settings;
     private final ShardAddition addition;
+    private final NodeLevels levels;
     private final ReplicaCountChange replicaCount;
     private final ThreadPoolExecutor thread;
 
@@ -36,7 +38,9 @@ final class LeaderClusterAdmin implements Cluster {
         T run(ClusterControl cluster) throws IOException;
     }
 
-    LeaderClusterAdmin(ClusterSettings settings, ShardAddition addition, ReplicaCountChange replicaCount) {
+    LeaderClusterAdmin(
+            ClusterSettings settings, ShardAddition addition, NodeLevels levels, ReplicaCountChange replicaCount) {
+        this.levels = levels;
         this.replicaCount = replicaCount;
         this.addition = addition;
         this.settings = settings;
@@ -103,6 +107,14 @@ final class LeaderClusterAdmin implements Cluster {
     @Override
     public CompletableFuture<Boolean> setReplicas(int replicas) {
         return submit(cluster -> replicaCount.set(replicas));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> requireSupport(FeatureLevel level) {
+        return submit(cluster -> {
+            levels.require(level, "level: " + level.number() + " cannot be finalized");
+            return true;
+        });
     }
 
     @Override

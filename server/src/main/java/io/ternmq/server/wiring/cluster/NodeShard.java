@@ -110,8 +110,9 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
         this.clock = runtime.clock();
         this.nanoClock = runtime.nanoClock();
         this.keys = keys;
+        var levels = new NodeLevels(all, config.cluster());
         this.operations = new LeaderClusterAdmin(
-                config.cluster(), addition, new ReplicaCountChange(runtime, all, config.cluster()));
+                config.cluster(), addition, levels, new ReplicaCountChange(runtime, all, levels));
         this.link = new LeaderLink(runtime, config.cluster(), this::position);
         this.ports = new RelayedPorts(config, runtime);
     }
@@ -351,7 +352,8 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
     }
 
     private ShardEvents events() {
-        return new ShardEvents(replies, LeadershipLostException.class::isInstance, peerRecovery);
+        return new ShardEvents(
+                runtime.plan().dataDirectory(), replies, LeadershipLostException.class::isInstance, peerRecovery);
     }
 
     /**

@@ -3,17 +3,14 @@ package io.ternmq.server.wiring.cluster;
 import io.ternmq.broker.admin.ReplicationFactorRecorder;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
-import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
-import io.ternmq.cluster.peer.ZoneQuery;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.settings.ReplicaCount;
 import io.ternmq.server.wiring.NodeRuntime;
-import java.io.IOException;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Changes the replication factor of a running cluster. The metadata shard's leader checks the nodes and stores the
@@ -23,13 +20,13 @@ import java.util.stream.Stream;
 final class ReplicaCountChange {
     private final NodeRuntime runtime;
     private final List<NodeShard> shards;
-    private final ClusterSettings settings;
+    private final NodeLevels levels;
 
     /** @param shards this node's shards, indexed by number */
-    ReplicaCountChange(NodeRuntime runtime, List<NodeShard> shards, ClusterSettings settings) {
+    ReplicaCountChange(NodeRuntime runtime, List<NodeShard> shards, NodeLevels levels) {
         this.runtime = runtime;
         this.shards = shards;
-        this.settings = settings;
+        this.levels = levels;
     }
 
     /** See {@link io.ternmq.admin.ClusterAdmin#setReplicas}. Call on the metadata shard's leader. Blocks. */
@@ -46,35 +43,19 @@ final class ReplicaCountChange {
         if (metadata.layout().replicas() == replicas) {
             return false;
         }
-        List<NodeAddress> nodes = Stream.concat(
-                        shards.stream().flatMap(shard -> shard.members().stream()), metadata.reachableNodes().stream())
-                .distinct()
-                .toList();
+        List<NodeAddress> nodes = levels.nodes();
         if (nodes.size() < replicas) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
                     "replicas: " + replicas + " (expected: at most " + nodes.size() + ", the number of nodes)");
         }
-        nodes.forEach(this::requireUpgraded);
+        // A version below this level would keep to the old factor, and undo the change when it leads.
+        levels.require(FeatureLevel.V0_1, "replicas: cannot be changed");
         LocalShard leader = runtime.node().router().metadata().local();
         if (leader == null) {
             throw new RejectedException(ErrorCode.STOPPED, "the metadata shard's leader has changed; try again");
         }
         ReplicationFactorRecorder.store(leader.adminExecutor(), replicas);
         return true;
-    }
-
-    /** An earlier version would keep to the old factor, and undo the change when it leads. */
-    private void requireUpgraded(NodeAddress node) {
-        String problem;
-        try {
-            if (ZoneQuery.ask(node, settings.identity()) != null) {
-                return;
-            }
-            problem = "runs an earlier version; finish the upgrade";
-        } catch (IOException unreachable) {
-            problem = "does not respond; start it, or remove it from the cluster";
-        }
-        throw new RejectedException(ErrorCode.ILLEGAL, "replicas: cannot be changed, because " + node + " " + problem);
     }
 }

@@ -49,7 +49,7 @@ public enum Fault {
     RESCUE(Scope.ALONE, fault -> procedures(fault).rescue(), CLUSTER),
     RESTORE(Scope.ALONE, fault -> procedures(fault).restore(), CLUSTER, SERVER),
     /** Only in the first round. The run then starts on the released version. */
-    UPGRADE(Scope.PROCEDURE, ProcessFaults::upgrade, CLUSTER, SERVER, FILE, DATABASE),
+    UPGRADE(Scope.PROCEDURE, Upgrades::upgrade, CLUSTER, SERVER, FILE, DATABASE),
 
     // Only as steps of the target growth.
     FORM_CLUSTER(Scope.PROCEDURE, fault -> procedures(fault).formCluster()),

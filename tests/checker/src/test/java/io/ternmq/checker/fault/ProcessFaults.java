@@ -1,7 +1,6 @@
 package io.ternmq.checker.fault;
 
 import io.ternmq.checker.history.Operation;
-import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.testbed.DatabaseTarget;
 import io.ternmq.checker.testbed.FaultLibrary.Setting;
@@ -69,20 +68,5 @@ final class ProcessFaults {
                 .record(Operation.of(machine.name(), Type.CLOCK_JUMP).value(seconds));
         machine.faults().add(Setting.CLOCK_OFFSET_SECONDS, seconds);
         fault.healLater(() -> machine.faults().add(Setting.CLOCK_OFFSET_SECONDS, -seconds));
-    }
-
-    /** Restarts one machine after the other with the new version, and lets the versions work side by side. */
-    static void upgrade(Injection fault) {
-        for (Machine machine : fault.target.upgradeOrder()) {
-            if (fault.random.nextInt(3) == 0) {
-                machine.kill();
-            } else {
-                machine.stop();
-            }
-            fault.target.install(machine, fault.upgrade);
-            machine.release();
-            boolean unused = Time.await(Duration.ofSeconds(30), Duration.ofMillis(500), fault.target::isInSync);
-            Time.letPass(Duration.ofSeconds(2));
-        }
     }
 }

@@ -135,6 +135,16 @@ public final class Procedures {
         awaitMembers();
     }
 
+    /** Finalizes an upgrade while a leader is about to crash. */
+    public void finalizeUpgrade() {
+        Machine victim = target.leader(random);
+        victim.setCrashPoint(1 + random.nextInt(20 * target.layout().shards()), random.nextBoolean());
+        Testbed.insist(
+                "finalize the upgrade", () -> target.finalizeUpgrade(members.get(random.nextInt(members.size()))));
+        victim.awaitCrashPoint(CRASH_POINT_TIMEOUT);
+        awaitMembers();
+    }
+
     /** Changes to three replicas, or from three to five, and crashes one node meanwhile. Returns the new count. */
     public int setReplicas() {
         int replicas = target.layout().replicas() == 3 ? 5 : 3;

@@ -210,6 +210,10 @@ public final class ServerTarget implements Target {
         machine.install(command);
     }
 
+    public Version version(Machine machine) {
+        return versions.get(machine);
+    }
+
     /** They keep naming the initial numbers of shards and replicas. */
     private List<String> layoutSettings(Machine machine) {
         if (!layout.isCluster()) {
@@ -269,6 +273,20 @@ public final class ServerTarget implements Target {
             layout = new Layout(layout.nodes(), shardCount, layout.replicas(), layout.grows());
         }
         return isAdded;
+    }
+
+    /** Asks the member once to finalize the upgrade. Unlike a command, REST takes effect within a crash point's reach. */
+    boolean finalizeUpgrade(Machine member) {
+        try {
+            JsonNode newest =
+                    rest.call(member.address(), "GET", "cluster/upgrade", "").path("newestLevel");
+            return rest.call(member.address(), "PUT", "cluster/upgrade", "{\"level\": " + newest + "}")
+                    .path("level")
+                    .equals(newest);
+        } catch (IOException e) {
+            member.note("finalizing failed: " + e.getMessage());
+            return false;
+        }
     }
 
     /** Asks a random member once to change the replica count. */

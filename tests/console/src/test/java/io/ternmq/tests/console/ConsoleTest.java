@@ -416,9 +416,14 @@ class ConsoleTest {
     }
 
     @Test
-    void aShardIsAdded(@TempDir Path other) throws IOException {
-        try (Console own = Console.start(Console.Setup.CLUSTER, other)) {
+    void anUpgradeIsFinalizedAndAShardIsAdded(@TempDir Path other) throws IOException {
+        try (Console own = Console.start(Console.Setup.CLUSTER, other, "feature.level=2")) {
             page.go(own.page("settings"));
+            page.click("Finalize upgrade");
+            page.sees("The feature level rises to 3");
+            page.click("Finalize upgrade");
+            page.sees("The upgrade is final");
+            page.seesNoMore("Finalize upgrade");
             page.click("Add shard");
             page.sees("There will be 3 shards");
             page.click("Add shard");

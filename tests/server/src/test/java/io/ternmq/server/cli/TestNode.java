@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +98,11 @@ interface TestNode {
         }
 
         Forked(List<String> arguments, Path output) throws IOException {
-            List<String> command = java();
+            this(java(), arguments, output);
+        }
+
+        Forked(List<String> program, List<String> arguments, Path output) throws IOException {
+            List<String> command = new ArrayList<>(program);
             command.add("server");
             command.addAll(arguments);
             this.output = output;

@@ -3,9 +3,11 @@ package io.ternmq.node.admin.local;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.NodeReport;
+import io.ternmq.broker.admin.FeatureLevelRecorder;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -78,6 +80,33 @@ final class ShardCluster implements ClusterAdmin {
                     + " (expected: 0, the metadata shard, which sets the replicas of all shards)");
         }
         return ShardAccess.awaitChange(broker.cluster().setReplicas(replicas));
+    }
+
+    @Override
+    public UpgradeStatus upgradeStatus() {
+        return new UpgradeStatus(broker.catalog().featureLevel().number(), FeatureLevel.NEWEST.number());
+    }
+
+    @Override
+    public boolean finalizeUpgrade(int level) {
+        if (shard.number() > 0) {
+            throw AdminException.invalid(
+                    "shard: " + shard.number() + " (expected: 0, the metadata shard, which finalizes all shards)");
+        }
+        UpgradeStatus status = upgradeStatus();
+        if (level < status.level()) {
+            throw AdminException.invalid(
+                    "level: " + level + " (expected: at least " + status.level() + "; a level cannot be lowered)");
+        } else if (level > status.newestLevel()) {
+            throw AdminException.invalid("level: " + level + " (expected: at most " + status.newestLevel()
+                    + ", the newest of this version)");
+        } else if (level == status.level()) {
+            return false;
+        }
+        FeatureLevel wanted = FeatureLevel.of(level);
+        boolean unused = ShardAccess.await(broker.cluster().requireSupport(wanted));
+        LOG.info("Finalizing the upgrade to feature level {}", level);
+        return FeatureLevelRecorder.raise(shard.adminExecutor(), wanted);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.merge;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.NodeReport;
@@ -36,6 +37,33 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
     @Override
     public boolean setReplicas(int replicas) {
         return calls.metadata().cluster().setReplicas(replicas);
+    }
+
+    @Override
+    public UpgradeStatus upgradeStatus() {
+        return calls.merged(admin -> admin.cluster().upgradeStatus(), UpgradeStatus::merge);
+    }
+
+    @Override
+    public boolean finalizeUpgrade(int level) {
+        boolean isRaised = calls.metadata().cluster().finalizeUpgrade(level);
+        calls.push().definitions("", shardsBelow(level)); // every snapshot carries the level
+        List<ShardHandle> lagging = shardsBelow(level);
+        if (!lagging.isEmpty()) {
+            throw new AdminException(
+                    AdminException.Kind.UNAVAILABLE,
+                    AdminException.SHARD_UNREACHABLE,
+                    "the upgrade is final, but " + lagging.get(0).brokerName() + " has not confirmed level " + level
+                            + " yet. It follows by itself; repeat the request to wait for it");
+        }
+        return isRaised;
+    }
+
+    private List<ShardHandle> shardsBelow(int level) {
+        return calls.each(admin -> admin.cluster().upgradeStatus()).stream()
+                .filter(part -> !part.isSuccess() || part.value().level() < level)
+                .map(ShardCalls.Part::shard)
+                .toList();
     }
 
     @Override

@@ -1,0 +1,46 @@
+package io.ternmq.checker.fault;
+
+import io.ternmq.checker.history.Time;
+import io.ternmq.checker.testbed.Machine;
+import io.ternmq.checker.testbed.Procedures;
+import io.ternmq.checker.testbed.ServerTarget;
+import io.ternmq.checker.testbed.Testbed;
+import io.ternmq.checker.testbed.Version;
+import java.time.Duration;
+import java.util.List;
+
+/** The procedures of {@code docs/upgrade.md}. */
+final class Upgrades {
+    private Upgrades() {}
+
+    /** Servers are also downgraded, upgraded again and finalized. An embedded queue finalizes when it opens. */
+    static void upgrade(Injection fault) {
+        if (fault.target instanceof ServerTarget servers) {
+            Version released = servers.version(servers.servers().get(0));
+            List.of(fault.upgrade, released, fault.upgrade).forEach(version -> roll(fault, version));
+            new Procedures(servers, fault.random).finalizeUpgrade();
+        } else {
+            roll(fault, fault.upgrade);
+        }
+    }
+
+    /** Restarts one machine after the other, and lets the versions work side by side. One crashes as it starts. */
+    private static void roll(Injection fault, Version version) {
+        Machine victim = fault.oneOf(fault.target.servers());
+        for (Machine machine : fault.target.upgradeOrder()) {
+            if (fault.random.nextInt(3) == 0) {
+                machine.kill();
+            } else {
+                machine.stop();
+            }
+            fault.target.install(machine, version);
+            if (machine.equals(victim)) {
+                Procedures.startThroughCrashPoints(machine, 15, fault.shardCount(), fault.random);
+            } else {
+                machine.release();
+            }
+            Testbed.insist("restart " + machine, fault.target::isInSync);
+            Time.letPass(Duration.ofSeconds(2));
+        }
+    }
+}
