@@ -35,6 +35,9 @@ esac
 EOF
 chmod 755 /usr/local/sbin/deb-systemd-invoke
 PATH=/usr/local/sbin:$PATH
+export TERN_TIMEOUT=120 # a cold JVM on a busy machine exceeds the default
+export TERN_JAVA_OPTS=-XX:TieredStopAtLevel=1
+trap 'tail -n 10 /tmp/server.log' ERR
 
 await_server() {
     (set +x && until grep -q 'is ready' /tmp/server.log; do

@@ -55,6 +55,8 @@ rehearse() { # role, work folder
         sleep 0.1
     done
     kill -KILL "$server_pid" 2>/dev/null
+    wait "$server_pid"
+    rm -f "$work/$role.jsa" # it may be truncated, which would crash every later start
 }
 
 rehearsed() { # role, work folder, arguments…

@@ -66,7 +66,8 @@ public final class ServerOptions {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
+            defaultValue = "${env:TERN_TIMEOUT:-5}",
+            description = "request timeout, in seconds or with a unit (default: $TERN_TIMEOUT, else 5)")
     private String timeout = "5";
 
     @Option(

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** A process whose output, with its errors, goes to a file in its working directory. */
 public record Program(Process process, Path log) implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     public static Program start(Path directory, List<String> command) throws IOException {
         return start(directory, Map.of(), command);
@@ -30,6 +30,7 @@ public record Program(Process process, Path log) implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("TERN_"));
+        builder.environment().put("TERN_TIMEOUT", "120"); // a cold JVM on a busy machine exceeds the default
         builder.environment().putAll(variables);
         Process process = builder.start();
         process.getOutputStream().close();
