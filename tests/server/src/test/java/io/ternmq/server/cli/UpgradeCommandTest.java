@@ -40,8 +40,9 @@ class UpgradeCommandTest {
     @ValueSource(strings = {"command", "rest", "java"})
     void allShardsKeepTheirLevelUntilTheUpgradeIsFinalized(String way) throws Exception {
         String port = "broker.port=" + NodePorts.find(1).get(0);
-        ServerFixture.start(folder, port, "feature.level=2").close();
-        try (var server = ServerFixture.start(folder, port);
+        ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")
+                .close();
+        try (var server = ServerFixture.start(folder, port, "grpc.enabled=false");
                 TernMQ mq = TernMQ.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             tern.succeed("cluster add-shard --shards 2");
@@ -71,7 +72,7 @@ class UpgradeCommandTest {
             tern.succeed("audit");
             assertThat(tern.out()).contains("upgrade finalize");
         }
-        try (var server = ServerFixture.start(folder, port, "feature.level=2")) {
+        try (var server = ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
             assertThat(tern.out()).contains("feature level 3");
