@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * An alert rule. Stored as JSON.
+ * An alert rule.
  *
  * @param above the threshold; higher values violate the rule
  * @param of name patterns of the groups, topics or schedules to include, with {@code *} as wildcard; empty for all

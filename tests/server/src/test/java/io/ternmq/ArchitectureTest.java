@@ -100,8 +100,11 @@ class ArchitectureTest {
     private static final Set<String> OPEN_CLASSES = Set.of();
 
     @ArchTest
-    static final ArchRule packagesFormNoCycle =
-            slices().matching("io.ternmq.(**)").should().beFreeOfCycles();
+    static final ArchRule packagesFormNoCycle = slices().matching("io.ternmq.(**)")
+            .should()
+            .beFreeOfCycles()
+            // A legacy package translates the types of the package that uses it.
+            .ignoreDependency(JavaClass.Predicates.resideInAPackage("..legacy"), DescribedPredicate.alwaysTrue());
 
     @ArchTest
     static final ArchRule modulesPointDownwards = layeredArchitecture()

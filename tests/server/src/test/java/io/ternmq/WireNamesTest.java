@@ -33,7 +33,8 @@ class WireNamesTest {
             "RpcFrame",
             "RpcLink",
             "RpcSession",
-            "ShardBackups");
+            "BackupSummaryText",
+            "StateValue");
 
     @ArchTest
     static void everyReleasedNameIsUnchanged(JavaClasses classes) throws IOException {

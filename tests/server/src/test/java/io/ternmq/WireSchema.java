@@ -2,6 +2,8 @@ package io.ternmq;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AdminOperation;
 import io.ternmq.admin.Capability;
@@ -10,6 +12,8 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateType;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -22,6 +26,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Lists every name that {@link RecordCodec} and its users send or store, one per line, with its type. */
 final class WireSchema {
@@ -53,6 +58,7 @@ final class WireSchema {
             schema.describe(classes.get(root).reflect());
         }
         for (JavaClass type : classes) {
+            type.getFields().forEach(schema::addState);
             if (type.isRecord() && type.isAssignableTo(ShardRequest.class)) {
                 schema.addRequest(type.reflect());
             }
@@ -64,6 +70,17 @@ final class WireSchema {
             }
         }
         return schema.lines;
+    }
+
+    private void addState(JavaField field) {
+        boolean isState = field.getRawType().isEquivalentTo(StateType.class)
+                || field.getRawType().isEquivalentTo(StateKey.class);
+        if (isState && field.getModifiers().contains(JavaModifier.STATIC)) {
+            Object constant =
+                    ReflectionSupport.tryToReadFieldValue(field.reflect(), null).getOrThrow(IllegalStateException::new);
+            StateType<?> type = constant instanceof StateKey<?> key ? key.type() : (StateType<?>) constant;
+            lines.add("state " + type.kind().code() + ": " + describe(type.valueClass()));
+        }
     }
 
     private void addRequest(Class<?> request) {

@@ -1,10 +1,11 @@
 package io.ternmq.backup;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.ShardLog;
 import java.util.HexFormat;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,15 +18,16 @@ import java.util.regex.Pattern;
  *     UUID if an older version wrote it; otherwise empty. The UUID separates histories with the same timeline number.
  */
 public record BackupHistory(long clusterId, String restoreId) {
-    static final SettingKey RESTORE_ID = new SettingKey(SettingKey.BACKUP, "restore-id");
+    static final StateKey<String> RESTORE_ID =
+            StateType.of(StateKind.RESTORE_ID, String.class).key();
 
     private static final Pattern NUMBERED = Pattern.compile("(\\d{1,9}):(.*)");
     private static final int SUFFIX_CHARS = 8;
 
     /** Begins the next timeline in a log that has no writer, as {@link OfflineSettings#put} requires. */
     public static void beginNextTimeline(ShardLog log) {
-        var current = new BackupHistory(log.log().logId(), Objects.requireNonNullElse(log.setting(RESTORE_ID), ""));
-        OfflineSettings.put(log.log(), RESTORE_ID, current.onTimeline(current.timeline() + 1).restoreId);
+        var current = new BackupHistory(log.log().logId(), log.table().getOrDefault(RESTORE_ID, ""));
+        OfflineSettings.put(log, RESTORE_ID, current.onTimeline(current.timeline() + 1).restoreId);
     }
 
     BackupHistory onTimeline(int timeline) {

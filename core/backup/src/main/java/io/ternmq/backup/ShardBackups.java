@@ -4,19 +4,21 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.backup.legacy.BackupSummaryText;
 import io.ternmq.broker.admin.LoggedSettings;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.local.ShardBackupAdmin;
-import io.ternmq.protocol.codec.RecordCodec;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.BackupPositions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -31,12 +33,15 @@ import org.slf4j.LoggerFactory;
  * a short-lived thread. Thread-safe.
  */
 public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
-    private static final SettingKey LAST = new SettingKey(SettingKey.BACKUP, "last");
+    private static final StateKey<BackupSummary> LAST = StateType.of(
+                    StateKind.LAST_BACKUP, BackupSummary.class, new BackupSummaryText())
+            .key();
 
     /**
      * The key for the time of the last backup to the configured destination. Other backups do not affect the schedule.
      */
-    private static final SettingKey LAST_OWN = new SettingKey(SettingKey.BACKUP, "last-own");
+    private static final StateKey<Long> LAST_OWN =
+            StateType.of(StateKind.LAST_OWN_BACKUP, Long.class).key();
 
     /** The limit on concurrent listings, so that an unresponsive destination cannot occupy every admin thread. */
     private static final int LISTINGS_MAX = 2;
@@ -71,8 +76,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         this.settings = settings;
         this.owner = owner;
         this.pins = new LogPins(shard);
-        this.attempts = new BackupAttempts(
-                shard.broker().catalog().setting(BackupAttempts.KEY), value -> put(BackupAttempts.KEY, value));
+        this.attempts = new BackupAttempts(table().get(BackupAttempts.KEY), value -> put(BackupAttempts.KEY, value));
     }
 
     /** Starts the schedule, if there is one. Call once, for the metadata shard. */
@@ -96,8 +100,8 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     }
 
     private synchronized void startIfDue() {
-        String lastMs = shard.broker().catalog().setting(LAST_OWN);
-        long dueMs = Math.max(notBeforeMs, lastMs == null ? 0 : Long.parseLong(lastMs) + settings.intervalMs());
+        Long lastMs = table().get(LAST_OWN);
+        long dueMs = Math.max(notBeforeMs, lastMs == null ? 0 : lastMs + settings.intervalMs());
         if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs())) {
             BackupStatus unused = start();
         }
@@ -107,7 +111,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     public synchronized BackupStatus status() {
         requireMetadataShard();
         BackupAttempts.Failure failure = failure();
-        String restoreId = shard.broker().catalog().setting(BackupHistory.RESTORE_ID);
+        String restoreId = table().get(BackupHistory.RESTORE_ID);
         return new BackupStatus(
                 location(),
                 TimeUnit.MILLISECONDS.toSeconds(settings.intervalMs()),
@@ -133,8 +137,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     }
 
     private @Nullable BackupSummary last() {
-        String stored = shard.broker().catalog().setting(LAST);
-        return stored == null ? null : RecordCodec.decode(Base64.getDecoder().decode(stored), BackupSummary.class);
+        return table().get(LAST);
     }
 
     @Override
@@ -221,7 +224,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             // Set the pause before storing the backup time, which may fail. Without the pause, backups would repeat
             // rapidly and the older ones would be pruned.
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
-            put(LAST_OWN, Long.toString(startMs));
+            put(LAST_OWN, startMs);
         } catch (InterruptedIOException stopped) {
             problem = BackupWriter.reason(stopped);
             pauseMs = settings.intervalMs();
@@ -292,9 +295,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         String id = idOf(destination);
         boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             edit.requireSpace();
-            edit.put(
-                    BackupPositions.KEY,
-                    BackupPositions.with(edit.get(BackupPositions.KEY), id, position, edit.nowMs()));
+            edit.put(BackupPositions.KEY, BackupPositions.of(edit.table()).with(id, position, edit.nowMs()));
             return true;
         });
     }
@@ -319,7 +320,8 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
      */
     private void identifyFirstTimeline() {
         boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
-            boolean isNew = edit.get(BackupHistory.RESTORE_ID) == null && edit.get(LAST) == null;
+            boolean isNew = edit.table().get(BackupHistory.RESTORE_ID) == null
+                    && edit.table().get(LAST) == null;
             if (isNew) {
                 edit.put(BackupHistory.RESTORE_ID, BackupHistory.newRestoreId(1));
             }
@@ -333,14 +335,13 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         checkLength(backup.id().length()
                 + backup.destination().length()
                 + String.valueOf(backup.history()).length());
-        put(LAST, Base64.getEncoder().encodeToString(RecordCodec.encode(backup)));
+        put(LAST, backup);
         long nowMs = shard.broker().timeMs();
-        String positions = shard.broker().catalog().setting(BackupPositions.KEY);
+        BackupPositions positions = BackupPositions.of(table());
         attempts.complete(
                 backup.destination(),
                 other -> other.destination().equals(location())
-                        || (BackupPositions.has(positions, idOf(other.destination()))
-                                && nowMs - other.reportedMs() < FAILURE_MS_MAX),
+                        || (positions.has(idOf(other.destination())) && nowMs - other.reportedMs() < FAILURE_MS_MAX),
                 nowMs);
     }
 
@@ -351,7 +352,11 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         }
     }
 
-    private void put(SettingKey key, String value) {
+    private StateTable table() {
+        return shard.broker().catalog().table();
+    }
+
+    private <V> void put(StateKey<V> key, V value) {
         new LoggedSettings(new ShardAccess(shard.broker())).put(key, value);
     }
 

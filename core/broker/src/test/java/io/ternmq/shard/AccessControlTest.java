@@ -27,7 +27,6 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -40,7 +39,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.crypto.Mac;
@@ -239,19 +237,27 @@ class AccessControlTest {
     void secretsAreReadableNowhere() {
         put("admin", ADMIN);
         put("anna", new AccountChange(Role.READER, null, "annas-password", null, null));
-        assertThat(broker.catalog().settings().values()).noneMatch(text -> text.contains("admin-secret"));
+        broker.catalog()
+                .table()
+                .forEach((id, value) -> assertThat(value.describe()).doesNotContain("admin-secret"));
         assertThat(ADMIN.toString()).doesNotContain("admin-secret");
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
-                () -> ask(adminService -> adminService.keyValues().list(SettingKey.ACCOUNTS)));
+                () -> ask(adminService -> adminService.keyValues().list("TERN_ACCOUNT")));
         assertThat(ask(adminService -> adminService.accounts().list()).toString())
                 .doesNotContain("secret=");
     }
 
     /** The broker parses these values when it starts, so a malformed one would keep it from starting. */
     @Test
-    void theBrokersOwnStateCanBeReadButNotChanged() {
-        for (String namespace : List.of("TERN_TIME", "TERN_SHARDS", "TERN_LANES", "TERN_QUEUE_LOCKS")) {
+    void theBrokersOwnStateCanBeNeitherReadNorChanged() {
+        for (String namespace : List.of(
+                "TERN_TIME",
+                "TERN_SHARDS",
+                "TERN_LANES",
+                "TERN_QUEUE_LOCKS",
+                "TERN_DLQ_REDRIVEN",
+                "TERN_MESSAGE_REQUEST_MODE")) {
             assertRefused(
                     ErrorCode.NOT_PERMITTED,
                     () -> ask(adminService -> {
@@ -261,9 +267,9 @@ class AccessControlTest {
             assertRefused(
                     ErrorCode.NOT_PERMITTED,
                     () -> ask(adminService -> adminService.keyValues().remove(namespace, "unseen")));
-            Map<String, String> values =
-                    ask(adminService -> adminService.keyValues().list(namespace));
-            assertThat(values).doesNotContainValue("1 x y");
+            assertRefused(
+                    ErrorCode.NOT_PERMITTED,
+                    () -> ask(adminService -> adminService.keyValues().list(namespace)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.state.StateKind;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,9 +60,7 @@ class QueueLockingTest {
     }
 
     private int remembered() {
-        return (int) shard.shard().catalog().settings().keySet().stream()
-                .filter(key -> key.namespace().equals("TERN_QUEUE_LOCKS"))
-                .count();
+        return shard.shard().catalog().table().ids(StateKind.QUEUE_LOCK).size();
     }
 
     @Test

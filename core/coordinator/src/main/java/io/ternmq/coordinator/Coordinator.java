@@ -13,7 +13,6 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.GroupRows;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
@@ -96,9 +95,9 @@ public final class Coordinator implements AutoCloseable {
         Catalog catalog = broker.catalog();
         Map<String, GroupState> all = new TreeMap<>();
         for (GroupConfig group : catalog.groups()) {
-            String row = catalog.setting(GroupRows.groupKey(group.name()));
+            GroupState row = catalog.table().get(GroupState.STORED.key(group.name()));
             if (principal.mayViewGroup(group.name()) && (row != null || !Names.isSystemGroup(group.name()))) {
-                all.put(group.name(), GroupState.ofRow(row));
+                all.put(group.name(), row == null ? GroupState.UNUSED : row);
             }
         }
         return all;

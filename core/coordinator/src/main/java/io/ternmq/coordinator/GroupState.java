@@ -1,9 +1,8 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.broker.member.CoordinatedMembers;
-import io.ternmq.shard.record.RecordInput;
-import io.ternmq.shard.record.RecordOutput;
-import org.jspecify.annotations.Nullable;
+import io.ternmq.coordinator.legacy.GroupStateText;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 
 /**
  * The stored state of a group, apart from its members.
@@ -17,6 +16,10 @@ public record GroupState(Type type, Phase phase, int epoch, String protocolType,
 
     /** The protocol type of members that consume topics. */
     public static final String CONSUMER = "consumer";
+
+    /** By group, in the metadata shard. */
+    static final StateType<GroupState> STORED =
+            StateType.of(StateKind.GROUP_STATE, GroupState.class, new GroupStateText());
 
     static final GroupState UNUSED = new GroupState(Type.CLASSIC, Phase.EMPTY, 0, "", "", "");
 
@@ -38,29 +41,5 @@ public record GroupState(Type type, Phase phase, int epoch, String protocolType,
         /** Some members of an incremental group do not own their target partitions yet. */
         RECONCILING,
         STABLE
-    }
-
-    String toRow() {
-        return CoordinatedMembers.row(new RecordOutput()
-                .string(type.name())
-                .string(phase.name())
-                .intValue(epoch)
-                .string(protocolType)
-                .string(protocol)
-                .string(leader));
-    }
-
-    static GroupState ofRow(@Nullable String row) {
-        if (row == null) {
-            return UNUSED;
-        }
-        RecordInput in = CoordinatedMembers.input(row);
-        return new GroupState(
-                Type.valueOf(in.string()),
-                Phase.valueOf(in.string()),
-                in.intValue(),
-                in.string(),
-                in.string(),
-                in.string());
     }
 }

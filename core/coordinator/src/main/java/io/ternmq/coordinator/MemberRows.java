@@ -1,34 +1,31 @@
 package io.ternmq.coordinator;
 
 import io.ternmq.broker.member.CoordinatedMember;
-import io.ternmq.broker.member.CoordinatedMembers;
+import io.ternmq.broker.member.StoredMember;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** The stored form of members. */
 final class MemberRows {
     private MemberRows() {}
 
-    static String encode(MemberState member) {
+    static StoredMember encode(MemberState member) {
         MemberIdentity who = member.identity();
         var out = new RecordOutput();
-        new CoordinatedMember(who.id(), who.clientId(), who.address(), who.sinceMs(), member.partitions()).encode(out);
-        out.bool(who.instanceId() != null).string(Objects.requireNonNullElse(who.instanceId(), ""));
         member.encode(out);
-        return CoordinatedMembers.row(out);
+        return new StoredMember(
+                new CoordinatedMember(who.id(), who.clientId(), who.address(), who.sinceMs(), member.partitions()),
+                who.instanceId(),
+                out.toBytes());
     }
 
-    static MemberState decode(GroupState.Type type, String row) {
-        RecordInput in = CoordinatedMembers.input(row);
-        CoordinatedMember shown = CoordinatedMember.decode(in);
-        boolean isStatic = in.bool();
-        String instanceId = in.string();
-        var who = new MemberIdentity(
-                shown.id(), isStatic ? instanceId : null, shown.clientId(), shown.address(), shown.sinceMs());
+    static MemberState decode(GroupState.Type type, StoredMember row) {
+        var in = new RecordInput(row.protocolState());
+        CoordinatedMember shown = row.shown();
+        var who = new MemberIdentity(shown.id(), row.instanceId(), shown.clientId(), shown.address(), shown.sinceMs());
         return type == GroupState.Type.CLASSIC
                 ? ClassicMember.decode(who, shown.partitions(), in)
                 : IncrementalMember.decode(who, in);

@@ -14,16 +14,15 @@ record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, Stri
 
     /** Returns the row that stores the metadata; null if there is none. */
     @Nullable
-    String toRow() {
-        return leaderEpoch < 0 && metadata.isEmpty() ? null : offset + " " + leaderEpoch + " " + metadata;
+    OffsetMetadata toRow() {
+        return leaderEpoch < 0 && metadata.isEmpty() ? null : new OffsetMetadata(offset, leaderEpoch, metadata);
     }
 
     /** The row is ignored if it describes another offset, because a commit of another protocol is still buffered. */
-    static QueueOffset ofRow(String topic, int queueId, long offset, @Nullable String row) {
-        if (row == null || !row.startsWith(offset + " ")) {
+    static QueueOffset ofRow(String topic, int queueId, long offset, @Nullable OffsetMetadata row) {
+        if (row == null || row.offset() != offset) {
             return new QueueOffset(topic, queueId, offset, -1, "");
         }
-        String[] fields = row.split(" ", 3);
-        return new QueueOffset(topic, queueId, offset, Integer.parseInt(fields[1]), fields[2]);
+        return new QueueOffset(topic, queueId, offset, row.leaderEpoch(), row.metadata());
     }
 }

@@ -2,65 +2,65 @@ package io.ternmq.coordinator;
 
 import io.ternmq.log.CommandLimits;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.record.ControlRecord;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
-import io.ternmq.shard.state.Settings;
+import io.ternmq.shard.state.StateWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Changes to settings, which one command appends all together or not at all. Shard thread only. */
+/** Changes to the state table, which one command appends all together or not at all. Shard thread only. */
 final class RowChanges {
     /** The most that a record adds to its key and value. */
     private static final int RECORD_OVERHEAD_BYTES = 64;
 
     private final Decision decision;
-    private final Settings settings;
-    private final List<ControlRecord> records = new ArrayList<>();
+
+    private final List<Runnable> appends = new ArrayList<>();
     private long logBytes;
     private long growthBytes;
 
     RowChanges(Decision decision) {
         this.decision = decision;
-        this.settings = decision.state().settings();
     }
 
-    /**
-     * Adds a change, unless the row has that value. Returns by how many characters the row grows.
-     *
-     * @param value null to delete the row
-     */
-    long put(SettingKey key, @Nullable String value) {
-        String before = settings.get(key);
-        if (Objects.equals(before, value)) {
-            return 0;
+    /** Adds a change, unless the row has that value. Returns by how many bytes the value grows. */
+    <V> long put(StateKey<V> key, V value) {
+        var write = new StateWrite(decision.state(), key, value);
+        if (write.isChange()) {
+            add(write);
         }
-        if (value == null) {
-            records.add(new SettingDeleted(key));
-            reserve(utf8Length(key.key()));
-        } else {
-            rewrite(key, value);
-        }
-        return (value == null ? 0L : value.length()) - (before == null ? 0 : before.length());
+        return write.valueBytes() - valueBytes(decision.state().table(), key);
+    }
+
+    /** Adds a deletion. Returns the bytes of the deleted value. */
+    long delete(StateKey<?> key) {
+        appends.add(() -> decision.delete(key));
+        reserve(key.id().names().stream().mapToInt(RowChanges::utf8Length).sum());
+        return valueBytes(decision.state().table(), key);
+    }
+
+    static long valueBytes(StateTable table, StateKey<?> key) {
+        StateValue value = table.value(key.id());
+        return value == null ? 0 : value.bytes().length;
     }
 
     /** Adds a row that is written even if it has that value now. */
-    void rewrite(SettingKey key, String value) {
-        String problem = settings.clientStateProblem(key, value);
-        if (problem != null) {
-            throw new RejectedException(ErrorCode.BUSY, problem);
-        }
-        int bytes = utf8Length(key.key()) + utf8Length(value);
+    <V> void rewrite(StateKey<V> key, V value) {
+        add(new StateWrite(decision.state(), key, value));
+    }
+
+    private void add(StateWrite write) {
+        write.requireCapacity(true);
+        int bytes = Math.toIntExact(write.storedBytes());
         rejectIfTooLarge(decision.limits().controlProblem(bytes + RECORD_OVERHEAD_BYTES));
-        records.add(new SettingPut(key, value));
-        growthBytes += settings.growthBytes(key, value);
+        appends.add(() -> decision.append(write.record()));
+        growthBytes += write.growthBytes();
         reserve(bytes);
     }
 
@@ -77,9 +77,9 @@ final class RowChanges {
         } else if (growthBytes > 0) {
             decision.requireMemory(MemoryUse.METADATA, growthBytes);
         }
-        if (!records.isEmpty()) {
+        if (!appends.isEmpty()) {
             decision.requireSpace(Decision.RECORDS_BYTES + logBytes);
-            records.forEach(decision::append);
+            appends.forEach(Runnable::run);
         }
     }
 

@@ -5,10 +5,9 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.shard.catalog.GroupRows;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -62,7 +61,7 @@ sealed interface ShardOffsets {
                     continue;
                 }
                 rows.reserve(2 * (group.length() + offset.topic().length())); // the offset, and the end of its leases
-                String row = offset.toRow();
+                OffsetMetadata row = offset.toRow();
                 if (offset.offset() < 0) {
                     deleted.computeIfAbsent(offset.topic(), topic -> new HashSet<>())
                             .add(offset.queueId());
@@ -114,15 +113,15 @@ sealed interface ShardOffsets {
             return !decision.progress().hasLeases(committed(offset))
                     && decision.state().progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
                     && decision.progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
-                    && Objects.equals(decision.state().settings().get(key(offset)), offset.toRow());
+                    && Objects.equals(decision.state().table().get(key(offset)), offset.toRow());
         }
 
         private CommittedOffset committed(QueueOffset offset) {
             return new CommittedOffset(group, offset.topic(), offset.queueId(), offset.offset());
         }
 
-        private SettingKey key(QueueOffset offset) {
-            return GroupRows.offsetKey(group, offset.topic(), offset.queueId());
+        private StateKey<OffsetMetadata> key(QueueOffset offset) {
+            return OffsetMetadata.key(group, offset.topic(), offset.queueId());
         }
     }
 
@@ -149,7 +148,7 @@ sealed interface ShardOffsets {
                 for (int queue = 0; queue < count; queue++) {
                     long offset = decision.progress().get(group, name, queue);
                     if (offset != Progress.NONE) {
-                        String row = decision.state().settings().get(GroupRows.offsetKey(group, name, queue));
+                        OffsetMetadata row = decision.state().table().get(OffsetMetadata.key(group, name, queue));
                         found.add(QueueOffset.ofRow(name, queue, offset, row));
                     }
                 }

@@ -1,13 +1,13 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.broker.member.StoredMember;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.shard.catalog.GroupRows;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.state.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +20,9 @@ final class StoredGroup {
     /** The heap estimate of a member's objects, apart from what its row holds. */
     private static final int MEMBER_BYTES = 512;
 
-    // The heap estimates for each character of a row. An incremental group has objects for each partition.
-    private static final int CLASSIC_BYTES_PER_CHAR = 2;
-    private static final int INCREMENTAL_BYTES_PER_CHAR = 8;
+    // The heap estimates for each byte of a row. An incremental group has objects for each partition.
+    private static final int CLASSIC_BYTES_PER_BYTE = 2;
+    private static final int INCREMENTAL_BYTES_PER_BYTE = 11;
 
     private final String name;
     private final AssignableTopics topics;
@@ -32,25 +32,22 @@ final class StoredGroup {
     private Map<String, MemberState> stored = new HashMap<>();
 
     private GroupState storedState;
-    private @Nullable String groupRow;
+    private @Nullable GroupState groupRow;
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
 
     StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory) {
         this.topics = topics;
-        Settings settings = decision.state().settings();
+        StateTable table = decision.state().table();
         this.name = name;
         this.memory = memory;
-        this.groupRow = settings.get(GroupRows.groupKey(name));
-        this.storedState = GroupState.ofRow(groupRow);
-        for (SettingKey key : settings.ofGroup(name)) {
-            if (GroupRows.isMember(key)) {
-                String row = Objects.requireNonNull(settings.get(key));
-                MemberState member = MemberRows.decode(storedState.type(), row);
-                stored.put(member.identity().id(), member);
-                rowBytes += row.length();
-            }
+        this.groupRow = table.get(GroupState.STORED.key(name));
+        this.storedState = Objects.requireNonNullElse(groupRow, GroupState.UNUSED);
+        for (StateKey<StoredMember> key : table.keys(StoredMember.TYPE, name)) {
+            MemberState member = MemberRows.decode(storedState.type(), Objects.requireNonNull(table.get(key)));
+            stored.put(member.identity().id(), member);
+            rowBytes += RowChanges.valueBytes(table, key);
         }
         this.machine = storedState.type() == GroupState.Type.CLASSIC
                 ? new ClassicGroup(storedState, members(ClassicMember.class), decision.nowMs())
@@ -59,7 +56,7 @@ final class StoredGroup {
     }
 
     private long heapBytes() {
-        return (machine instanceof ClassicGroup ? CLASSIC_BYTES_PER_CHAR : INCREMENTAL_BYTES_PER_CHAR) * rowBytes
+        return (machine instanceof ClassicGroup ? CLASSIC_BYTES_PER_BYTE : INCREMENTAL_BYTES_PER_BYTE) * rowBytes
                 + (long) MEMBER_BYTES * machine.size();
     }
 
@@ -70,7 +67,7 @@ final class StoredGroup {
     /** Returns false if the group was deleted since it was last stored. */
     boolean refresh(Decision decision) {
         exists = decision.state().groups().get(name) != null;
-        return Objects.equals(groupRow, decision.state().settings().get(GroupRows.groupKey(name)));
+        return Objects.equals(groupRow, decision.state().table().get(GroupState.STORED.key(name)));
     }
 
     GroupMachine machine() {
@@ -145,16 +142,16 @@ final class StoredGroup {
             String id = member.identity().id();
             current.put(id, member);
             if (!member.equals(stored.get(id))) {
-                rowBytes += rows.put(GroupRows.memberKey(name, id), MemberRows.encode(member));
+                rowBytes += rows.put(StoredMember.TYPE.key(name, id), MemberRows.encode(member));
             }
         }
         for (String id : stored.keySet()) {
-            rowBytes += current.containsKey(id) ? 0 : rows.put(GroupRows.memberKey(name, id), null);
+            rowBytes -= current.containsKey(id) ? 0 : rows.delete(StoredMember.TYPE.key(name, id));
         }
         GroupState state = machine.state();
         if (!state.equals(storedState)) {
-            groupRow = state.toRow();
-            long unused = rows.put(GroupRows.groupKey(name), groupRow);
+            groupRow = state;
+            long unused = rows.put(GroupState.STORED.key(name), groupRow);
         }
         if (rowBytes > GroupLimits.STORED_BYTES_MAX) {
             throw new RejectedException(

@@ -10,6 +10,7 @@ import io.ternmq.coordinator.GroupRequest.JoinClassic;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
 import io.ternmq.coordinator.GroupState.Phase;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -153,7 +154,10 @@ class ClassicGroupTest {
         List<ClassicMember> stored = group.members().stream()
                 .map(member -> (ClassicMember) MemberRows.decode(GroupState.Type.CLASSIC, MemberRows.encode(member)))
                 .toList();
-        group = new ClassicGroup(GroupState.ofRow(group.state().toRow()), stored, nowMs);
+        group = new ClassicGroup(
+                GroupState.STORED.encode(group.state(), FeatureLevel.V0_1).decode(GroupState.STORED.key("g")),
+                stored,
+                nowMs);
     }
 
     private void advance(long ms) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,7 +117,8 @@ class IncrementalGroupTest {
     }
 
     private void failOver() {
-        GroupState state = GroupState.ofRow(group.state().toRow());
+        GroupState state =
+                GroupState.STORED.encode(group.state(), FeatureLevel.V0_1).decode(GroupState.STORED.key("g"));
         List<IncrementalMember> stored = group.members().stream()
                 .map(member -> (IncrementalMember) MemberRows.decode(state.type(), MemberRows.encode(member)))
                 .toList();

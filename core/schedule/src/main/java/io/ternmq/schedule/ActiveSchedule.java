@@ -32,7 +32,7 @@ final class ActiveSchedule {
         this.definition = definition;
         this.ticks = ticks;
         this.stored = stored;
-        this.progress = ScheduleProgress.parse(stored.progress());
+        this.progress = stored.progress();
         if (progress.doneMs() > nowMs + CLOCK_BACK_MS_MAX) {
             progress = new ScheduleProgress(nowMs, progress.sent(), progress.last());
         }
@@ -84,7 +84,7 @@ final class ActiveSchedule {
     }
 
     ScheduleStore.Stored storedWith(ScheduleProgress next) {
-        return new ScheduleStore.Stored(stored.definition(), next.format());
+        return new ScheduleStore.Stored(stored.definition(), next);
     }
 
     void onStored(ScheduleProgress next) {

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
  * @param topic the target topic, which is created if it does not exist
  * @param properties the message properties, including keys and tags
  */
-@SuppressWarnings("ArrayRecordComponent") // schedules are compared in their text form, not with equals()
+@SuppressWarnings("ArrayRecordComponent") // compared by isSame, not with equals()
 public record ScheduleDefinition(
         String name,
         Timing timing,
@@ -78,7 +79,7 @@ public record ScheduleDefinition(
         }
     }
 
-    static ScheduleDefinition of(ScheduleAdmin.Schedule schedule) {
+    public static ScheduleDefinition of(ScheduleAdmin.Schedule schedule) {
         return new ScheduleDefinition(
                 schedule.name(),
                 schedule.cron() == null
@@ -92,7 +93,7 @@ public record ScheduleDefinition(
     }
 
     /** @param setsPaused false to keep an existing schedule's paused state */
-    ScheduleAdmin.Schedule schedule(boolean setsPaused) {
+    public ScheduleAdmin.Schedule schedule(boolean setsPaused) {
         Timing.Interval interval = timing instanceof Timing.Interval given ? given : null;
         return new ScheduleAdmin.Schedule(
                 name,
@@ -107,6 +108,12 @@ public record ScheduleDefinition(
                 topic,
                 properties,
                 body);
+    }
+
+    boolean isSame(ScheduleDefinition other) {
+        return equals(new ScheduleDefinition(
+                        other.name, other.timing, other.missed, other.paused, other.topic, other.properties, body))
+                && Arrays.equals(body, other.body);
     }
 
     Map<String, String> propertiesAt(long tickMs) {

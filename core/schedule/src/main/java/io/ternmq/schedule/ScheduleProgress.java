@@ -2,8 +2,6 @@ package io.ternmq.schedule;
 
 import io.ternmq.admin.LastRun;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param doneMs all ticks up to this time, in epoch milliseconds, have been handled
  * @param last the latest run; null before the first
  */
-record ScheduleProgress(long doneMs, long sent, @Nullable LastRun last) {
+public record ScheduleProgress(
+        long doneMs, long sent, @Nullable LastRun last) {
     private static final int ERROR_CHARS_MAX = 300;
 
     static ScheduleProgress from(long nowMs) {
@@ -31,7 +30,8 @@ record ScheduleProgress(long doneMs, long sent, @Nullable LastRun last) {
         return new ScheduleProgress(
                 Math.max(doneMs, tickMs),
                 sent,
-                new LastRun(Instant.ofEpochMilli(tickMs), Instant.ofEpochMilli(nowMs), null, text));
+                new LastRun(
+                        Instant.ofEpochMilli(tickMs), Instant.ofEpochMilli(nowMs), null, text.replace('\u0002', ' ')));
     }
 
     /** Records a manual run, which does not affect the ticks. */
@@ -41,34 +41,5 @@ record ScheduleProgress(long doneMs, long sent, @Nullable LastRun last) {
 
     ScheduleProgress upTo(long tickMs) {
         return new ScheduleProgress(Math.max(doneMs, tickMs), sent, last);
-    }
-
-    String format() {
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("doneMs", Long.toString(doneMs));
-        fields.put("sent", Long.toString(sent));
-        if (last != null) {
-            fields.put("tick", last.scheduledFor().toString());
-            fields.put("at", last.at().toString());
-            if (last.messageId() != null) {
-                fields.put("id", last.messageId());
-            }
-            if (last.error() != null) {
-                fields.put("error", last.error().replace('\u0002', ' '));
-            }
-        }
-        return TextFields.format(fields);
-    }
-
-    static ScheduleProgress parse(String text) {
-        Map<String, String> fields = TextFields.parse(text);
-        String tick = fields.get("tick");
-        String at = fields.get("at");
-        return new ScheduleProgress(
-                Long.parseLong(fields.getOrDefault("doneMs", "0")),
-                Long.parseLong(fields.getOrDefault("sent", "0")),
-                tick == null || at == null
-                        ? null
-                        : new LastRun(Instant.parse(tick), Instant.parse(at), fields.get("id"), fields.get("error")));
     }
 }

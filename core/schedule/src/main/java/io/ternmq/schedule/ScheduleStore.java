@@ -1,7 +1,9 @@
 package io.ternmq.schedule;
 
+import io.ternmq.admin.ScheduleAdmin;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * An engine's storage of schedules, which several processes may share. A write returns false, and changes nothing, if
@@ -11,14 +13,14 @@ import java.util.Optional;
 public interface ScheduleStore {
 
     /**
-     * The serialised form of a schedule.
+     * A stored schedule.
      *
      * @param progress changes with each message
      */
-    record Stored(String definition, String progress) {
+    record Stored(ScheduleAdmin.Schedule definition, ScheduleProgress progress) {
         /** Returns a schedule that has not run yet. */
-        public static Stored startingAt(String definition, long nowMs) {
-            return new Stored(definition, ScheduleProgress.from(nowMs).format());
+        public static Stored startingAt(ScheduleAdmin.Schedule definition, long nowMs) {
+            return new Stored(definition, ScheduleProgress.from(nowMs));
         }
     }
 
@@ -36,20 +38,14 @@ public interface ScheduleStore {
     /** Returns whether this process is the one that sends the due messages. Does not block. */
     boolean isLeader();
 
-    /** Returns the topic that a stored definition sends to, or an empty string if it is unreadable. */
-    static String topicOf(String definition) {
-        try {
-            return TextFields.parse(definition).getOrDefault("topic", "");
-        } catch (RuntimeException unreadable) {
-            return "";
-        }
-    }
-
     /** Rejects a topic that a schedule cannot send to. Any thread; does not block. */
     void checkTopic(String topic);
 
-    /** Returns all schedules by name. Returns empty if no other process has changed a schedule since the last call. */
-    Optional<Map<String, Stored>> readIfChanged();
+    /**
+     * Returns all schedules by name, each as a supplier that throws if the schedule is unreadable. Returns empty if no
+     * other process has changed a schedule since the last call.
+     */
+    Optional<Map<String, Supplier<Stored>>> readIfChanged();
 
     boolean put(String name, Stored schedule);
 

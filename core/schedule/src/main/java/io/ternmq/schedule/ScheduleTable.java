@@ -4,9 +4,12 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ScheduleAdmin.Status;
 import io.ternmq.schedule.ScheduleStore.Stored;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +29,7 @@ final class ScheduleTable {
     private final Map<String, ActiveSchedule> running = new TreeMap<>();
 
     /** The schedules that could not be loaded, so that each is logged only once. */
-    private final Map<String, Stored> unreadable = new HashMap<>();
+    private final Set<String> unreadable = new HashSet<>();
 
     /** Another process has changed the schedule; the operation must be repeated after {@link #refresh}. */
     static final class StaleException extends RuntimeException {
@@ -44,24 +47,27 @@ final class ScheduleTable {
     void refresh(long nowMs) {
         store.readIfChanged().ifPresent(all -> {
             running.keySet().retainAll(all.keySet());
-            unreadable.keySet().retainAll(all.keySet());
-            all.forEach((name, stored) -> {
-                ActiveSchedule known = running.get(name);
-                if (!stored.equals(known == null ? unreadable.get(name) : known.stored())) {
-                    load(name, stored, nowMs);
-                }
-            });
+            unreadable.retainAll(all.keySet());
+            all.forEach((name, stored) -> load(name, stored, nowMs));
         });
     }
 
-    private void load(String name, Stored stored, long nowMs) {
+    private void load(String name, Supplier<Stored> source, long nowMs) {
         try {
-            running.put(
-                    name, restore(ScheduleText.schedule(name, TextFields.parse(stored.definition())), stored, nowMs));
+            Stored stored = source.get();
+            ScheduleDefinition definition = ScheduleDefinition.of(stored.definition());
+            ActiveSchedule known = running.get(name);
+            if (known == null
+                    || !known.schedule().isSame(definition)
+                    || !known.stored().progress().equals(stored.progress())) {
+                running.put(name, restore(definition, stored, nowMs));
+            }
+            unreadable.remove(name);
         } catch (RuntimeException e) { // for example, a time zone unknown to this JVM
-            LOG.error("Cannot load schedule {}, so it sends nothing: {}", name, e.toString());
+            if (unreadable.add(name)) {
+                LOG.error("Cannot load schedule {}, so it sends nothing: {}", name, e.toString());
+            }
             running.remove(name);
-            unreadable.put(name, stored);
         }
     }
 
@@ -164,9 +170,7 @@ final class ScheduleTable {
         boolean continues = before != null
                 && before.schedule().timing().equals(definition.timing())
                 && !before.schedule().paused();
-        Stored stored = new Stored(
-                TextFields.format(ScheduleText.fields(definition)),
-                (continues ? progress : progress.upTo(nowMs)).format());
+        Stored stored = new Stored(definition.schedule(true), continues ? progress : progress.upTo(nowMs));
         require(store.put(definition.name(), stored));
         ActiveSchedule now = new ActiveSchedule(definition, ticks, stored, nowMs);
         running.put(definition.name(), now);

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converts a schedule to and from a string map, the form used for storage and on the wire. */
-final class ScheduleText {
+/** Converts a schedule to and from a string map, the form used on the wire. */
+public final class ScheduleText {
     private static final String PROPERTY_PREFIX = "property.";
 
     /** Aliases for RocketMQ's property names. */
@@ -28,7 +28,7 @@ final class ScheduleText {
     private ScheduleText() {}
 
     /** Returns the schedule's fields, without its name. */
-    static Map<String, String> fields(ScheduleDefinition definition) {
+    public static Map<String, String> fields(ScheduleDefinition definition) {
         Map<String, String> fields = new LinkedHashMap<>();
         if (definition.timing() instanceof Cron cron) {
             fields.put("cron", cron.expression());
@@ -50,7 +50,7 @@ final class ScheduleText {
         return fields;
     }
 
-    static ScheduleDefinition schedule(String name, Map<String, String> fields) {
+    public static ScheduleDefinition schedule(String name, Map<String, String> fields) {
         Map<String, String> properties = new LinkedHashMap<>();
         fields.forEach((field, value) -> {
             if (field.startsWith(PROPERTY_PREFIX)) {

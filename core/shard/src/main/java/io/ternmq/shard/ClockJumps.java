@@ -1,7 +1,11 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.shard.ClockGaps.Gap;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.legacy.ClockGapsText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Tracks forward jumps of the wall clock, called gaps here. A gap is caused by a clock adjustment or by downtime, and
  * the two cannot be told apart. A briefly wrong clock must not make retention delete recent messages, so a gap does not
  * count towards the age of the data written before it. This needs no extra disk space, because nothing is written
- * during a gap. The gaps are persisted as a setting in the log. Shard thread only.
+ * during a gap. The gaps are persisted in the log. Shard thread only.
  */
 final class ClockJumps {
-    static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");
+    static final StateKey<ClockGaps> KEY = StateType.of(StateKind.CLOCK_JUMPS, ClockGaps.class, new ClockGapsText())
+            .key();
 
     /** The maximum number of clock jumps (gaps) that are kept. Beyond it, the oldest ones are merged. */
     static final int GAPS_MAX = 32;
@@ -25,13 +30,6 @@ final class ClockJumps {
     private static final int MIN_GAP_DIVISOR = 16;
 
     private static final long MIN_GAP_MS = TimeUnit.MINUTES.toMillis(1);
-    private static final String SEPARATOR = " ";
-
-    /**
-     * A clock jump of {@code ms} that ended at {@code endMs}. Earlier data is that much younger than its timestamp
-     * says.
-     */
-    private record Gap(long endMs, long ms) {}
 
     private final LongSupplier retentionMs;
     private final LongSupplier shortestTopicMs;
@@ -42,26 +40,21 @@ final class ClockJumps {
     /**
      * @param retentionMs the server's retention time
      * @param shortestTopicMs the shortest retention time that a topic declares
-     * @param persisted the persisted setting, or null if there is none
+     * @param persisted the persisted gaps, or null if there are none
      */
-    ClockJumps(LongSupplier retentionMs, LongSupplier shortestTopicMs, @Nullable String persisted) {
+    ClockJumps(LongSupplier retentionMs, LongSupplier shortestTopicMs, @Nullable ClockGaps persisted) {
         this.shortestTopicMs = shortestTopicMs;
         this.retentionMs = retentionMs;
-        gaps.addAll(parse(persisted));
+        gaps.addAll(gapsOf(persisted));
     }
 
-    private static List<Gap> parse(@Nullable String persisted) {
-        List<Gap> gaps = new ArrayList<>();
-        String[] fields = persisted == null ? new String[0] : persisted.split(SEPARATOR, -1);
-        for (int i = 1; i + 1 < fields.length; i += 2) {
-            gaps.add(new Gap(Long.parseLong(fields[i]), Long.parseLong(fields[i + 1])));
-        }
-        return gaps;
+    private static List<Gap> gapsOf(@Nullable ClockGaps persisted) {
+        return persisted == null ? List.of() : persisted.gaps();
     }
 
-    /** Like {@link #ageMs}, from the persisted setting. Thread-safe. */
-    static long persistedAgeMs(@Nullable String persisted, long timeMs, long nowMs) {
-        return ageMs(parse(persisted), timeMs, nowMs);
+    /** Like {@link #ageMs}, from the persisted gaps. Thread-safe. */
+    static long persistedAgeMs(@Nullable ClockGaps persisted, long timeMs, long nowMs) {
+        return ageMs(gapsOf(persisted), timeMs, nowMs);
     }
 
     /**
@@ -74,10 +67,10 @@ final class ClockJumps {
         if (!isSignificant(ms)) {
             return false;
         }
-        gaps.removeIf(gap -> !keepsOldGaps && ageMs(gap.endMs, nowMs) > retentionMs.getAsLong());
+        gaps.removeIf(gap -> !keepsOldGaps && ageMs(gap.endMs(), nowMs) > retentionMs.getAsLong());
         if (gaps.size() == GAPS_MAX) {
             Gap first = gaps.remove(0);
-            gaps.set(0, new Gap(gaps.get(0).endMs, gaps.get(0).ms + first.ms));
+            gaps.set(0, new Gap(gaps.get(0).endMs(), gaps.get(0).ms() + first.ms()));
         }
         gaps.add(new Gap(nowMs, ms));
         changed = true;
@@ -106,7 +99,7 @@ final class ClockJumps {
     private static long ageMs(List<Gap> gaps, long timeMs, long nowMs) {
         long ageMs = nowMs - timeMs;
         for (Gap gap : gaps) {
-            ageMs -= timeMs < gap.endMs ? gap.ms : 0;
+            ageMs -= timeMs < gap.endMs() ? gap.ms() : 0;
         }
         return ageMs;
     }
@@ -128,10 +121,7 @@ final class ClockJumps {
         if (!decision.hasSpace(Decision.RECORDS_BYTES)) {
             return;
         }
-        StringBuilder text = new StringBuilder().append(decision.nowMs());
-        gaps.forEach(gap ->
-                text.append(SEPARATOR).append(gap.endMs).append(SEPARATOR).append(gap.ms));
-        decision.state().settings().decidePut(KEY, text.toString()).ifPresent(decision::append);
+        decision.put(KEY, new ClockGaps(decision.nowMs(), gaps));
         changed = false;
     }
 

@@ -1,16 +1,22 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.legacy.ClockHistoryText;
 import io.ternmq.shard.state.ShardState;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices the steps of the system clock, and stores the {@link ClockHistory} as a setting in the log. Shard thread
+ * Notices the steps of the system clock, and stores the {@link ClockHistory} in the log. Shard thread
  * only, except {@link #history}.
  */
 final class ClockRecorder {
-    private static final SettingKey KEY = new SettingKey(SettingKey.BACKUP, "clock");
+    private static final StateKey<ClockHistory> KEY = StateType.of(
+                    StateKind.CLOCK_HISTORY, ClockHistory.class, new ClockHistoryText())
+            .key();
+
     /** Smaller differences are not recorded, and so limit the precision of a restore point after such a step. */
     private static final long TOLERANCE_MS = 200;
 
@@ -24,7 +30,7 @@ final class ClockRecorder {
     /** @param lastEntryMs the timestamp of the last log entry; 0 in a new log */
     ClockRecorder(ShardClock clock, ShardState state, long lastEntryMs, long nowMs) {
         this.clock = clock;
-        this.history = ClockHistory.parse(state.settings().get(KEY));
+        this.history = state.table().getOrDefault(KEY, ClockHistory.STEADY);
         long beforeMs = history.clockMs(lastEntryMs);
         if (lastEntryMs > 0 && (clock.readClockMs() - beforeMs > ClockHistory.ADJUSTMENT_MS_MAX || isOff(nowMs))) {
             add(new ClockHistory.Step(lastEntryMs, beforeMs, nowMs, clock.readClockMs(), true));
@@ -71,7 +77,7 @@ final class ClockRecorder {
 
     void persist(Decision decision) {
         if (decision.hasSpace(Decision.RECORDS_BYTES)) {
-            decision.state().settings().decidePut(KEY, history.text()).ifPresent(decision::append);
+            decision.put(KEY, history);
             isChanged = false;
         }
     }

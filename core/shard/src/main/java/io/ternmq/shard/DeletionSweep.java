@@ -2,12 +2,12 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
-import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import io.ternmq.shard.timer.TimerSweep;
@@ -50,7 +50,7 @@ final class DeletionSweep {
 
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
-        return state.settings().get(TopicDeletion.SWEEP_BEFORE) == null ? Long.MAX_VALUE : retryMs;
+        return state.table().get(TopicDeletion.SWEEP_BEFORE) == null ? Long.MAX_VALUE : retryMs;
     }
 
     /** Submits commands for the steps that are due, and returns their count. */
@@ -59,11 +59,11 @@ final class DeletionSweep {
     }
 
     private int sweep(long nowMs, Consumer<Command> executor) {
-        String wanted = state.settings().get(TopicDeletion.SWEEP_BEFORE);
+        Long wanted = state.table().get(TopicDeletion.SWEEP_BEFORE);
         if (wanted == null || nowMs < retryMs) {
             return 0;
         }
-        long position = Long.parseLong(wanted);
+        long position = wanted;
         if (!log.hasSpace(SPACE_BYTES_MIN, true)) {
             retryMs = nowMs + Decision.RETRY_MS;
             return 0;
@@ -96,7 +96,7 @@ final class DeletionSweep {
         } else if (!current.timers().step(decision)) {
             pass = null;
             if (current.beforePosition() == wantedPosition) {
-                decision.append(new SettingDeleted(TopicDeletion.SWEEP_BEFORE));
+                decision.delete(TopicDeletion.SWEEP_BEFORE);
             }
         }
     }
@@ -106,8 +106,8 @@ final class DeletionSweep {
         if (start == checkedStart || nextMs() != Long.MAX_VALUE || !log.hasSpace(SPACE_BYTES_MIN, true)) {
             return 0;
         }
-        List<SettingKey> passed = state.settings().deletedTopics().entrySet().stream()
-                .filter(deletion -> Long.parseLong(deletion.getValue()) < start)
+        List<StateKey<Long>> passed = state.table().all(Deletion.TOPIC_POSITIONS).entrySet().stream()
+                .filter(deletion -> deletion.getValue() < start)
                 .map(Map.Entry::getKey)
                 .limit(FORGOTTEN_PER_STEP)
                 .toList();
@@ -115,8 +115,7 @@ final class DeletionSweep {
             checkedStart = start;
             return 0;
         }
-        Command command =
-                new InternalCommand(decision -> passed.forEach(key -> decision.append(new SettingDeleted(key))));
+        Command command = new InternalCommand(decision -> passed.forEach(decision::delete));
         executor.accept(command);
         checkedStart = command.isRejected() ? start : checkedStart;
         return 1;

@@ -1,27 +1,27 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.RecordOutput;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
 
-/** Writes settings and topics into the log of a shard that is not running. */
+/** Writes state and topics into the log of a shard that is not running. */
 public final class OfflineSettings {
     private OfflineSettings() {}
 
     /**
-     * Appends a setting to a log that has no writer. The log must then be closed without a checkpoint. The record
+     * Appends a row to a log that has no writer. The log must then be closed without a checkpoint. The record
      * reuses the previous entry's timestamp, so that the time since then still counts as downtime.
      */
-    public static void put(CommitLog log, SettingKey key, String value) {
-        append(log, new SettingPut(key, value));
+    public static <V> void put(ShardLog log, StateKey<V> key, V value) {
+        append(log.log(), LegacyState.put(key.id(), key.type().encode(value, log.featureLevel())));
     }
 
-    /** Deletes a setting, under the conditions of {@link #put}. */
-    public static void delete(CommitLog log, SettingKey key) {
-        append(log, new SettingDeleted(key));
+    /** Deletes the rows of a kind that the log had when it was opened, under the conditions of {@link #put}. */
+    public static void deleteAll(ShardLog log, StateKind kind) {
+        log.table().ids(kind).forEach(id -> append(log.log(), LegacyState.delete(id, log.featureLevel())));
     }
 
     /** Appends any change of the state, under the conditions of {@link #put}. */

@@ -56,7 +56,7 @@ final class ReplayedState implements LogState, StateEffects {
 
     @Override
     public List<BackupPosition> backupPositions() {
-        return BackupPositions.parse(state.settings().get(BackupPositions.KEY));
+        return BackupPositions.of(state.table()).forLog();
     }
 
     @Override

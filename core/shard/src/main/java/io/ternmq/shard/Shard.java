@@ -334,7 +334,7 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the age that retention gives to data of this store time. Downtime and clock jumps do not count. */
     public long retentionAgeMs(long storedMs) {
-        return Math.max(0, ClockJumps.persistedAgeMs(catalog().setting(ClockJumps.KEY), storedMs, timeMs()));
+        return Math.max(0, ClockJumps.persistedAgeMs(catalog().table().get(ClockJumps.KEY), storedMs, timeMs()));
     }
 
     /**

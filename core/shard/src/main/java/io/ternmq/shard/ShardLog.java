@@ -7,6 +7,8 @@ import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
@@ -102,6 +104,16 @@ public final class ShardLog implements AutoCloseable {
      */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Returns the recovered state table. Call before a shard is created from this log. */
+    public StateTable table() {
+        return state.table();
+    }
+
+    /** Returns the recovered level. Call before a shard is created from this log. */
+    public FeatureLevel featureLevel() {
+        return state.featureLevel();
     }
 
     /** Returns a recovered key-value record, or null. Call before a shard is created from this log. */

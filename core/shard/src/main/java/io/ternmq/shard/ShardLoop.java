@@ -147,7 +147,7 @@ final class ShardLoop {
         this.clockJumps = new ClockJumps(
                 () -> log.retention().ageMs(),
                 state.topics()::shortestRetentionMs,
-                state.settings().get(ClockJumps.KEY));
+                state.table().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
         List<Relocator> relocators = List.of(timed, transactions.relocator(), compaction);

@@ -7,6 +7,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,10 +37,10 @@ class DeferredDeletionTest {
             assertThat(firstSegment()).exists();
 
             long nowMs = shard.clock.time();
-            String own =
-                    BackupPositions.with(null, BackupPositions.OWN, shard.log().endPosition(), nowMs);
-            String both = BackupPositions.with(own, "other", 0, nowMs);
-            shard.<String>tell(outcome -> StateCommands.putSetting(BackupPositions.KEY, both, outcome));
+            BackupPositions own = new BackupPositions(List.of())
+                    .with(BackupPositions.OWN, shard.log().endPosition(), nowMs);
+            BackupPositions both = own.with("other", 0, nowMs);
+            shard.<BackupPositions>tell(outcome -> StateCommands.put(BackupPositions.KEY, both, outcome));
             shard.run(70 * HOUR_MS);
             assertThat(firstSegment()).exists();
 

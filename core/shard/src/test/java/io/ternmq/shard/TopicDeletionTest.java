@@ -6,8 +6,8 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicDeletion;
@@ -70,7 +70,8 @@ class TopicDeletionTest {
 
         shard.run(60_000);
         assertThat(shard.pendingTimers()).isEqualTo(Map.of("orders", 2L, "other", 2L));
-        assertThat(shard.shard().catalog().setting(TopicDeletion.SWEEP_BEFORE)).isNull();
+        assertThat(shard.shard().catalog().table().get(TopicDeletion.SWEEP_BEFORE))
+                .isNull();
         shard.run(51 * HOUR_MS);
         assertThat(shard.read("orders")).hasSize(5).containsOnly("new");
         assertThat(shard.read("other")).hasSize(5).containsOnly("kept");
@@ -133,7 +134,7 @@ class TopicDeletionTest {
         }
         shard.purge("other");
         shard.run(HOUR_MS / 6);
-        assertThat(shard.shard().catalog().setting(new SettingKey(SettingKey.DELETED_TOPICS, "orders")))
+        assertThat(shard.shard().catalog().table().get(Deletion.TOPIC_POSITIONS.key("orders")))
                 .isNull();
     }
 

@@ -10,12 +10,12 @@ import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
@@ -368,7 +368,7 @@ class TopicRetentionTest {
             fill("plain", 100);
             shard.run(HOUR_MS);
         }
-        assertThat(shard.shard().catalog().setting(new SettingKey(SettingKey.RETENTION, "until")))
+        assertThat(shard.shard().catalog().table().get(TopicDeletion.RETENTION_UNTIL))
                 .isNull();
     }
 

@@ -251,8 +251,10 @@ class TransactionTest {
     void aRestoredHalfMessageIsNotGivenUpDuringTheHold() {
         shard.prepare("orders", "restored");
         long nowMs = shard.clock.time();
-        RetentionHold.settings(nowMs, shard.log().endPosition(), nowMs + 3L * CHECKS_MAX * INTERVAL_MS)
-                .forEach((key, value) -> shard.<String>tell(outcome -> StateCommands.putSetting(key, value, outcome)));
+        var end = new RetentionHold.RestoredEnd(nowMs, shard.log().endPosition());
+        shard.<RetentionHold.RestoredEnd>tell(outcome -> StateCommands.put(RetentionHold.RESTORED, end, outcome));
+        shard.<Long>tell(
+                outcome -> StateCommands.put(RetentionHold.UNTIL_MS, nowMs + 3L * CHECKS_MAX * INTERVAL_MS, outcome));
         shard.prepare("orders", "new");
 
         for (int i = 0; i < 3 * CHECKS_MAX; i++) {

@@ -25,7 +25,7 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
 import io.ternmq.node.admin.local.ShardAlerts;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.schedule.ScheduleService;
 import java.io.File;
@@ -220,11 +220,8 @@ public final class EmbeddedNode {
         if (backups.intervalMs() > 0) {
             shardBackups.of(shard()).schedule();
         }
-        for (SettingKey key : broker.catalog().settings().keySet()) {
-            if (key.namespace().equals(SettingKey.SCHEDULES)) {
-                shardSchedules.of(shard()).start();
-                return;
-            }
+        if (!broker.catalog().table().ids(StateKind.SCHEDULE).isEmpty()) {
+            shardSchedules.of(shard()).start();
         }
     }
 

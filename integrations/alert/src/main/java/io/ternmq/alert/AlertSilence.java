@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Suppresses notifications for matching alerts for a period. Stored as JSON.
+ * Suppresses notifications for matching alerts for a period.
  *
  * @param rule a rule name pattern, with {@code *} as wildcard
  * @param subject a group, topic or schedule name pattern

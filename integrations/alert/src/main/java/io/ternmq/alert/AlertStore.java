@@ -1,21 +1,26 @@
 package io.ternmq.alert;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.alert.legacy.AlertJson;
 import io.ternmq.protocol.access.SettingStore;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the alert configuration and notification state as JSON in settings. Writes block until they are
- * durable. Thread-safe.
+ * Stores the alert configuration and notification state. Writes block until they are durable. Thread-safe.
  */
 final class AlertStore {
+    static final StateType<AlertRule> RULE = type(StateKind.ALERT_RULE, AlertRule.class);
+    static final StateType<StoredChannel> CHANNEL = type(StateKind.ALERT_CHANNEL, StoredChannel.class);
+    static final StateType<AlertSilence> SILENCE = type(StateKind.ALERT_SILENCE, AlertSilence.class);
+    static final StateType<NotifiedAlerts> NOTIFIED = type(StateKind.NOTIFIED_ALERTS, NotifiedAlerts.class);
+
     private static final Logger LOG = LoggerFactory.getLogger(AlertStore.class);
 
     private final SettingStore settings;
@@ -24,50 +29,29 @@ final class AlertStore {
         this.settings = settings;
     }
 
-    enum EntryKind {
-        RULE,
-        CHANNEL,
-        SILENCE,
-        /** The notification state of each channel. */
-        TOLD;
-
-        private String namespace() {
-            return SettingKey.ALERTS + '_' + name();
-        }
+    private static <V> StateType<V> type(StateKind kind, Class<V> valueClass) {
+        return StateType.of(kind, valueClass, new AlertJson<>(valueClass));
     }
 
-    /** A holder class, so that Jackson is loaded only when needed. */
-    private static final class Json {
-        private static final ObjectMapper MAPPER = JsonMapper.builder()
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .build();
-    }
-
-    /** Returns all entries of a kind by name. Unreadable entries are logged and skipped. */
-    <T> Map<String, T> all(EntryKind kind, Class<T> type) {
-        Map<String, T> found = new TreeMap<>();
-        settings.committed().forEach((key, text) -> {
-            if (key.namespace().equals(kind.namespace())) {
-                try {
-                    found.put(key.key(), Json.MAPPER.readValue(text, type));
-                } catch (JsonProcessingException unreadable) {
-                    LOG.error("Ignoring unreadable alert entry: {} {}", kind, key.key());
-                }
+    /** Returns all entries of a type by name. Unreadable entries are logged and skipped. */
+    <V> Map<String, V> all(StateType<V> type) {
+        Map<String, V> found = new TreeMap<>();
+        StateTable table = settings.committed();
+        for (StateKey<V> key : table.keys(type)) {
+            try {
+                found.compute(key.name(0), (name, absent) -> table.get(key));
+            } catch (IllegalArgumentException unreadable) {
+                LOG.error("Ignoring unreadable alert entry: {}", key.id());
             }
-        });
+        }
         return found;
     }
 
-    void put(EntryKind kind, String name, Object value) {
-        try {
-            String text = Json.MAPPER.writeValueAsString(value);
-            settings.put(new SettingKey(kind.namespace(), name), text);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Failed to serialize a record as JSON", e);
-        }
+    <V> void put(StateType<V> type, String name, V value) {
+        settings.put(type.key(name), value);
     }
 
-    void delete(EntryKind kind, String name) {
-        settings.delete(new SettingKey(kind.namespace(), name));
+    void delete(StateType<?> type, String name) {
+        settings.delete(type.key(name));
     }
 }

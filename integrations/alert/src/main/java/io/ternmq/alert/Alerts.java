@@ -5,7 +5,6 @@ import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.alert.AlertStore.EntryKind;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.DeliveryException;
@@ -112,16 +111,16 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     public synchronized void reload(boolean withNotified) {
         rules.clear();
         AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
-        rules.putAll(store.all(EntryKind.RULE, AlertRule.class));
+        rules.putAll(store.all(AlertStore.RULE));
         active.retainRules(rules.values().stream()
                 .filter(AlertRule::enabled)
                 .map(AlertRule::name)
                 .collect(Collectors.toSet()));
         silences.clear();
-        silences.putAll(store.all(EntryKind.SILENCE, AlertSilence.class));
-        Map<String, StoredChannel> channels = store.all(EntryKind.CHANNEL, StoredChannel.class);
+        silences.putAll(store.all(AlertStore.SILENCE));
+        Map<String, StoredChannel> channels = store.all(AlertStore.CHANNEL);
         Stream.of(notifiers, sealed, loaded).forEach(byName -> byName.keySet().retainAll(channels.keySet()));
-        Map<String, NotifiedAlerts> notified = store.all(EntryKind.TOLD, NotifiedAlerts.class);
+        Map<String, NotifiedAlerts> notified = store.all(AlertStore.NOTIFIED);
         channels.forEach((name, stored) -> {
             if (!stored.equals(loaded.put(name, stored)) || withNotified) {
                 restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY));
@@ -272,7 +271,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             }
         }
         try {
-            store.put(EntryKind.TOLD, name, notified);
+            store.put(AlertStore.NOTIFIED, name, notified);
         } catch (RejectedException full) { // at worst, the notification is sent again after a restart
             LOG.warn("Failed to persist the notification state of alert channel {}: {}", name, full.detail());
         }
@@ -327,7 +326,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             checkLimit("rules", rules, rule.name());
             rule.channels().forEach(this::notifier);
         }
-        store.put(EntryKind.RULE, rule.name(), rule);
+        store.put(AlertStore.RULE, rule.name(), rule);
         synchronized (this) {
             rules.put(rule.name(), rule);
             if (!rule.enabled()) {
@@ -340,7 +339,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     @Override
     public AlertRule deleteRule(String name) {
         AlertRule last = rule(name);
-        store.delete(EntryKind.RULE, name);
+        store.delete(AlertStore.RULE, name);
         synchronized (this) {
             rules.remove(name);
             AlertRule.defaults().stream()
@@ -396,7 +395,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             checkLimit("channels", notifiers, name);
         }
         StoredChannel stored = StoredChannel.seal(channel, authentication.records());
-        store.put(EntryKind.CHANNEL, name, stored);
+        store.put(AlertStore.CHANNEL, name, stored);
         synchronized (this) {
             loaded.put(name, stored);
             sealed.remove(name);
@@ -418,8 +417,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                         "channel: " + name + " (expected: one that rule " + rule.name() + " does not reference)");
             }
         }
-        store.delete(EntryKind.CHANNEL, name);
-        store.delete(EntryKind.TOLD, name);
+        store.delete(AlertStore.CHANNEL, name);
+        store.delete(AlertStore.NOTIFIED, name);
         synchronized (this) {
             notifiers.remove(name);
             loaded.remove(name);
@@ -482,7 +481,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             silences.put(added.id(), added);
         }
         try {
-            store.put(EntryKind.SILENCE, added.id(), added);
+            store.put(AlertStore.SILENCE, added.id(), added);
         } catch (RuntimeException notStored) {
             synchronized (this) {
                 silences.remove(added.id());
@@ -503,7 +502,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     }
 
     private void deleteSilence(String id) {
-        store.delete(EntryKind.SILENCE, id);
+        store.delete(AlertStore.SILENCE, id);
         synchronized (this) {
             silences.remove(id);
         }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The firing alerts that a channel has been notified of. Stored as JSON. */
+/** The firing alerts that a channel has been notified of. */
 record NotifiedAlerts(List<Entry> alerts) {
     static final NotifiedAlerts EMPTY = new NotifiedAlerts(List.of());
 

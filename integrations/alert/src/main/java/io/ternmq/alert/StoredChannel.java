@@ -9,7 +9,7 @@ import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of a {@link Channel} in the log, with its URL and secret encrypted.
+ * The form of a {@link Channel} in the log, with its URL and secret encrypted.
  *
  * @param url in plain text; written by earlier versions only
  * @param secret in plain text; written by earlier versions only

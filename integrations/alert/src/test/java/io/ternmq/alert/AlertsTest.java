@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.protocol.access.SettingStore;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -24,17 +24,17 @@ class AlertsTest {
 
     private static final class UnwritableStore implements SettingStore {
         @Override
-        public Map<SettingKey, String> committed() {
-            return Map.of();
+        public StateTable committed() {
+            return new StateTable();
         }
 
         @Override
-        public void put(SettingKey key, String value) {
+        public <V> void put(StateKey<V> key, V value) {
             throw RejectedException.busy();
         }
 
         @Override
-        public void delete(SettingKey key) {
+        public void delete(StateKey<?> key) {
             throw RejectedException.busy();
         }
 

@@ -570,9 +570,11 @@ class MqttConformanceTest {
             restored.client(5).store(QOS_1, topic, props(EXPIRY, 60L), "held");
             restored.server.stopServing();
             long nowMs = restored.server.broker().timeMs();
-            RetentionHold.settings(nowMs, 0, nowMs + 3_600_000)
-                    .forEach((key, value) ->
-                            restored.server.<String>commit(outcome -> StateCommands.putSetting(key, value, outcome)));
+            var end = new RetentionHold.RestoredEnd(nowMs, 0);
+            restored.server.<RetentionHold.RestoredEnd>commit(
+                    outcome -> StateCommands.put(RetentionHold.RESTORED, end, outcome));
+            restored.server.<Long>commit(
+                    outcome -> StateCommands.put(RetentionHold.UNTIL_MS, nowMs + 3_600_000, outcome));
             restored.server.startServing();
 
             restored.advanceAndSweep(1_800);

@@ -31,8 +31,7 @@ class QueuedLoginTest {
         try (var server = new MqttFixture(data)) {
             for (String name : List.of("first", "second", "patient", "impatient")) {
                 var account = new Account(name, Role.OPERATOR, true, name, null, List.of(), 1);
-                server.<String>commit(
-                        outcome -> StateCommands.putSetting(Account.key(name), account.format(), outcome));
+                server.<Account>commit(outcome -> StateCommands.put(Account.key(name), account, outcome));
             }
             server.broker().authentication().configure(AccessMode.REQUIRED, SecretKeys.NONE, new PausedHashing());
             try (Socket first = open(server);

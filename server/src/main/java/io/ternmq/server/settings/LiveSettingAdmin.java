@@ -39,7 +39,7 @@ public record LiveSettingAdmin(LiveSettings settings, SettingStore store) implem
     }
 
     private SettingView applied(Setting<?> setting) {
-        settings.load(store.committed()::get);
+        settings.load(store.committed());
         return settings.view(setting);
     }
 

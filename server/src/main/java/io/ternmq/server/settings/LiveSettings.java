@@ -4,14 +4,16 @@ import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,9 @@ public final class LiveSettings {
 
     /** How often a cluster node looks for changes in its copy of the metadata shard. */
     private static final long POLL_MS = 500;
+
+    /** The text of each changed setting, as in a configuration file. */
+    private static final StateType<String> STORED = StateType.of(StateKind.LIVE_SETTING, String.class);
 
     private final boolean hasLog;
     private final List<Consumer<LiveLimits>> listeners = new ArrayList<>();
@@ -46,8 +51,8 @@ public final class LiveSettings {
         }
     }
 
-    static SettingKey storedKey(Setting<?> setting) {
-        return new SettingKey(SettingKey.SERVER, setting.key());
+    static StateKey<String> storedKey(Setting<?> setting) {
+        return STORED.key(setting.key());
     }
 
     public ServerConfig current() {
@@ -86,18 +91,18 @@ public final class LiveSettings {
         // A leader of an older version cannot tell whether this node's copy is current, so assume that it is.
         if (metadata.isCatalogCurrent() || metadata.isLeaderOutdated()) {
             try {
-                load(metadata.catalog()::setting);
+                load(metadata.catalog().table());
             } catch (RejectedException starting) {
                 LOG.debug("The stored settings are not known yet: {}", starting.getMessage());
             }
         }
     }
 
-    /** @param records looks up the metadata shard's committed key-value records */
-    public synchronized void load(Function<SettingKey, @Nullable String> records) {
+    /** @param table the metadata shard's committed state */
+    public synchronized void load(StateTable table) {
         Map<Setting<?>, String> found = new HashMap<>();
         for (Setting<?> setting : ServerSetting.live()) {
-            found.compute(setting, (same, absent) -> records.apply(storedKey(setting)));
+            found.compute(setting, (same, absent) -> table.get(storedKey(setting)));
         }
         if (!isLoaded || !found.equals(stored)) {
             stored = found;

@@ -65,7 +65,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.budget = plan.memory();
         var authentication =
-                new Authentication(key -> router.metadata().catalog().setting(key), clock);
+                new Authentication(() -> router.metadata().catalog().table(), clock);
         authentication.configure(plan.access(), keys, new Bcrypt());
         int loopCount = loopCount(Runtime.getRuntime().availableProcessors());
         this.readers = new ReaderPool(Math.max(2, loopCount / 2));
@@ -125,7 +125,7 @@ public final class NodeRuntime implements AutoCloseable {
     public ShardSettings settingsToLead(int number, ShardLog log, FeatureLevel firstShardLevel) {
         LiveSettings settings = services.settings();
         if (number == 0) {
-            settings.load(log::setting);
+            settings.load(log.table());
             return settings.limits().shard().withMemory(budget);
         }
         settings.refresh(node().router().metadata());

@@ -122,7 +122,7 @@ class AlertSecretsTest {
                     new Membership(SystemNanoClock.INSTANCE),
                     new CommittedReplies(),
                     SystemEpochClock.INSTANCE)) {
-                SettingKey key = new SettingKey(SettingKey.ALERTS + "_CHANNEL", "ops");
+                SettingKey key = new SettingKey("TERN_ALERT_CHANNEL", "ops");
                 String unused =
                         new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
             }

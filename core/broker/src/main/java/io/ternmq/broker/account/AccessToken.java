@@ -1,12 +1,9 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.naming.SettingKey;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.ternmq.broker.legacy.AccessTokenText;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 
 /**
  * A bearer token that authenticates a program as a user. Only its digest is stored in the log.
@@ -15,6 +12,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param expiresMs the expiry time in epoch milliseconds; {@link Long#MAX_VALUE} for never
  */
 public record AccessToken(String digest, String user, String label, long createdMs, long expiresMs) {
+    public static final StateType<AccessToken> TYPE =
+            StateType.of(StateKind.ACCESS_TOKEN, AccessToken.class, new AccessTokenText());
+
     /** The prefix of every token, which makes a leaked token recognisable. */
     public static final String PREFIX = "tern_";
 
@@ -34,29 +34,7 @@ public record AccessToken(String digest, String user, String label, long created
         return digest.substring(0, ID_CHARS);
     }
 
-    public static SettingKey key(String digest) {
-        return new SettingKey(SettingKey.ACCOUNT_TOKENS, digest);
-    }
-
-    public String format() {
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("user", user);
-        if (!label.isEmpty()) {
-            fields.put("label", label);
-        }
-        fields.put("created", Long.toString(createdMs));
-        fields.put("expires", Long.toString(expiresMs));
-        return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
-    }
-
-    public static AccessToken parse(String digest, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
-        return new AccessToken(
-                digest,
-                Objects.requireNonNull(fields.get("user")),
-                fields.getOrDefault("label", ""),
-                Long.parseLong(fields.getOrDefault("created", "0")),
-                Long.parseLong(fields.getOrDefault("expires", Long.toString(Long.MAX_VALUE))));
+    public static StateKey<AccessToken> key(String digest) {
+        return TYPE.key(digest);
     }
 }

@@ -8,9 +8,9 @@ import io.ternmq.admin.Role;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateType;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -160,7 +160,7 @@ public final class AccountRecords {
                 requireNonNullElse(change.grants(), before == null ? List.of() : before.grants()),
                 before == null ? edit.nowMs() : before.createdMs());
         if (before == null) {
-            requireCapacity(edit, SettingKey.ACCOUNTS, "users");
+            requireCapacity(edit, Account.TYPE, "users");
         }
         store(edit, updated);
         if (prepared.keyFingerprint != null) {
@@ -222,22 +222,19 @@ public final class AccountRecords {
         requireAdministrator(edit, name, null);
         edit.requireSpace();
         edit.delete(Account.key(name));
-        List<SettingKey> tokens = new ArrayList<>();
-        edit.forEach((key, text) -> {
-            if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)
-                    && AccessToken.parse(key.key(), text).user().equals(name)) {
-                tokens.add(key);
+        edit.table().all(AccessToken.TYPE).forEach((key, token) -> {
+            if (token.user().equals(name)) {
+                edit.delete(key);
             }
         });
-        tokens.forEach(edit::delete);
         return before;
     }
 
     private Account store(SettingStore.Edit edit, Account account) {
         requireAdministrator(edit, account.name(), account);
         edit.requireSpace();
-        edit.put(Account.key(account.name()), account.format());
-        edit.put(Authentication.HAS_USERS, "true");
+        edit.put(Account.key(account.name()), account);
+        edit.put(Authentication.HAS_USERS, true);
         return account;
     }
 
@@ -251,16 +248,13 @@ public final class AccountRecords {
             return;
         }
         Account before = find(edit, name);
-        boolean hasUsers = edit.get(Authentication.HAS_USERS) != null;
+        boolean hasUsers = edit.table().contains(Authentication.HAS_USERS);
         if (hasUsers && (before == null || !isAdministrator(before))) {
             return; // no administrator is affected; skip the search, which parses every user on the shard thread
         }
-        boolean[] found = {false};
-        edit.forEach((key, text) -> found[0] = found[0]
-                || (key.namespace().equals(SettingKey.ACCOUNTS)
-                        && !key.key().equals(name)
-                        && isAdministrator(Account.parse(key.key(), text))));
-        if (!found[0]) {
+        if (edit.table().keys(Account.TYPE).stream()
+                .filter(key -> !key.name(0).equals(name))
+                .noneMatch(key -> isAdministrator(requireExisting(edit, key.name(0))))) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
                     "user: " + name
@@ -283,9 +277,9 @@ public final class AccountRecords {
 
     public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
         requireExisting(edit, token.user());
-        requireCapacity(edit, SettingKey.ACCOUNT_TOKENS, "tokens");
+        requireCapacity(edit, AccessToken.TYPE, "tokens");
         edit.requireSpace();
-        edit.put(AccessToken.key(token.digest()), token.format());
+        edit.put(AccessToken.key(token.digest()), token);
         return token;
     }
 
@@ -294,13 +288,11 @@ public final class AccountRecords {
         return token;
     }
 
-    private static void requireCapacity(SettingStore.Edit edit, String namespace, String what) {
+    private static void requireCapacity(SettingStore.Edit edit, StateType<?> type, String what) {
 
-        int[] count = {0};
-        edit.forEach((key, text) -> count[0] += key.namespace().equals(namespace) ? 1 : 0);
-        if (count[0] >= COUNT_MAX || edit.isFull()) {
-            throw new RejectedException(
-                    ErrorCode.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
+        int count = edit.table().count(type);
+        if (count >= COUNT_MAX || edit.isFull()) {
+            throw new RejectedException(ErrorCode.BUSY, what + ": " + count + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 
@@ -313,8 +305,7 @@ public final class AccountRecords {
     }
 
     private static @Nullable Account find(SettingStore.Edit edit, String name) {
-        String text = edit.get(Account.key(name));
-        return text == null ? null : Account.parse(name, text);
+        return edit.table().get(Account.key(name));
     }
 
     private static RejectedException unknown(String name) {

@@ -7,9 +7,13 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.ScramProof;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +21,7 @@ import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.agrona.concurrent.EpochClock;
@@ -25,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates clients against the users in the settings of the metadata shard, or of a database. */
+/** Authenticates clients against the users in the state table of the metadata shard, or of a database. */
 public final class Authentication implements Authenticator {
     /** Set once a user exists, which makes authentication required. */
-    static final SettingKey HAS_USERS = new SettingKey(SettingKey.ACCOUNT_STATE, "has-users");
+    static final StateKey<Boolean> HAS_USERS =
+            StateType.of(StateKind.HAS_USERS, Boolean.class).key();
 
     /** Lets a node verify that its key is the one that encrypted the secrets. */
-    static final SettingKey KEY_FINGERPRINT = new SettingKey(SettingKey.ACCOUNT_STATE, "key-fingerprint");
+    static final StateKey<String> KEY_FINGERPRINT =
+            StateType.of(StateKind.KEY_FINGERPRINT, String.class).key();
 
     /** The user name under which failed logins by token are reported. */
     private static final String TOKEN_NAME = "(token)";
@@ -40,7 +46,7 @@ public final class Authentication implements Authenticator {
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
-    private final Function<SettingKey, @Nullable String> settings;
+    private final Supplier<StateTable> state;
     private final EpochClock clock;
     private final LoginThrottle loginThrottle;
     private final Authorizer authorizer = new Authorizer(this);
@@ -49,9 +55,9 @@ public final class Authentication implements Authenticator {
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
 
-    /** @param settings looks up the committed value of a setting */
-    public Authentication(Function<SettingKey, @Nullable String> settings, EpochClock clock) {
-        this.settings = settings;
+    /** @param state supplies the committed state */
+    public Authentication(Supplier<StateTable> state, EpochClock clock) {
+        this.state = state;
         this.clock = clock;
         this.loginThrottle = new LoginThrottle(clock);
     }
@@ -76,7 +82,7 @@ public final class Authentication implements Authenticator {
      * decrypt them or no secrets are stored.
      */
     public @Nullable String keyProblem() {
-        String fingerprint = settings.apply(KEY_FINGERPRINT);
+        String fingerprint = state.get().get(KEY_FINGERPRINT);
         byte[] key = keys.find();
         if (fingerprint == null || (key.length > 0 && fingerprint.equals(new SecretBox(key).fingerprint()))) {
             return null;
@@ -102,13 +108,13 @@ public final class Authentication implements Authenticator {
     }
 
     public AccountRecords records() {
-        return new AccountRecords(keys, hashing, clock, () -> settings.apply(KEY_FINGERPRINT));
+        return new AccountRecords(keys, hashing, clock, () -> state.get().get(KEY_FINGERPRINT));
     }
 
     @Override
     public boolean isRequired() {
         return switch (mode) {
-            case AUTO -> settings.apply(HAS_USERS) != null;
+            case AUTO -> state.get().contains(HAS_USERS);
             case REQUIRED -> true;
             case OFF -> false;
         };
@@ -147,7 +153,8 @@ public final class Authentication implements Authenticator {
         retryUnreadableSecret(name);
         CachedUser user = find(name);
         // The digest changes with the account, so a password that has become right is checked again.
-        long digest = ByteBuffer.wrap(Secrets.sha256((user == null ? "" : user.text + user.secret.length) + password))
+        long digest = ByteBuffer.wrap(
+                        Secrets.sha256((user == null ? "" : credentials(user.account) + user.secret.length) + password))
                 .getLong();
         if (loginThrottle.isRepeated(from, name, digest)) {
             throw new RejectedException(ErrorCode.UNAUTHENTICATED, WRONG_PASSWORD);
@@ -162,14 +169,12 @@ public final class Authentication implements Authenticator {
 
     /** Returns whether a login with the user's right password would take the slow hash. Does not block. */
     public boolean needsPasswordHash(String name) {
-        String text = isRequired() ? settings.apply(Account.key(name)) : null;
-        if (text == null) {
+        Account account = isRequired() ? state.get().get(Account.key(name)) : null;
+        if (account == null || account.passwordHash() == null) {
             return false;
         }
         CachedUser user = cache.get(name);
-        return (user != null && user.text.equals(text))
-                ? user.account.passwordHash() != null && user.verifiedDigest.length == 0
-                : Account.parse(name, text).passwordHash() != null;
+        return user == null || !user.account.equals(account) || user.verifiedDigest.length == 0;
     }
 
     @Override
@@ -197,14 +202,13 @@ public final class Authentication implements Authenticator {
         }
         // Not throttled: a token is too long to guess, and the expired tokens of others must not block a valid one.
         String digest = Secrets.digest(token);
-        SettingKey key = AccessToken.key(digest);
-        String text = settings.apply(key);
-        if (text != null) {
-            AccessToken found = AccessToken.parse(digest, text);
+        StateKey<AccessToken> key = AccessToken.key(digest);
+        AccessToken found = state.get().get(key);
+        if (found != null) {
             CachedUser user = clock.time() < found.expiresMs() ? find(found.user()) : null;
             if (user != null) {
 
-                return user.principal().with(new Principal.TokenLogin(key, found.expiresMs()));
+                return user.principal().with(new Principal.TokenLogin(key.id(), found.expiresMs()));
             }
         }
         throw failed(from, TOKEN_NAME, LoginThrottle.NO_DIGEST, "the token is invalid or has expired");
@@ -240,20 +244,19 @@ public final class Authentication implements Authenticator {
     }
 
     private boolean isValid(Principal.TokenLogin token) {
-        return clock.time() < token.expiresMs() && settings.apply(token.key()) != null;
+        return clock.time() < token.expiresMs() && state.get().value(token.key()) != null;
     }
 
     /** Returns whether the user exists and has this secret; null stands for none. This is not throttled like a login. */
     public boolean hasSecret(String name, @Nullable String secret) {
-        String text = settings.apply(Account.key(name));
-        return text != null
+        Account account = state.get().get(Account.key(name));
+        return account != null
                 && Secrets.areEqual(
-                        secret(Account.parse(name, text)),
-                        secret == null ? new byte[0] : secret.getBytes(StandardCharsets.UTF_8));
+                        secret(account), secret == null ? new byte[0] : secret.getBytes(StandardCharsets.UTF_8));
     }
 
     boolean exists(String name) {
-        return settings.apply(Account.key(name)) != null;
+        return state.get().contains(Account.key(name));
     }
 
     /** Records a failure. An invalid name is not recorded, because it could contain anything. */
@@ -266,17 +269,17 @@ public final class Authentication implements Authenticator {
     /** Returns the current version of the user; null if the user does not exist or is disabled. */
     private @Nullable CachedUser find(String name) {
         CachedUser before = cache.get(name);
-        String text = settings.apply(before == null ? Account.key(name) : before.key);
-        if (text == null) {
+        StateValue stored = state.get().value((before == null ? Account.key(name) : before.key).id());
+        if (stored == null) {
             if (before != null) {
                 cache.remove(name, before);
             }
             return null;
         }
-        if (before != null && before.text.equals(text)) { // fast: usually the same String instance
+        if (before != null && before.stored.equals(stored)) { // fast: usually the same instance
             return before.account.enabled() ? before : null;
         }
-        CachedUser now = new CachedUser(name, text, this::secret);
+        CachedUser now = new CachedUser(name, stored, this::secret);
         cache.put(name, now);
         return now.account.enabled() ? now : null;
     }
@@ -306,8 +309,8 @@ public final class Authentication implements Authenticator {
 
     /** A user's account and the values derived from it, cached until the account changes. Thread-safe. */
     private static final class CachedUser {
-        private final SettingKey key;
-        private final String text;
+        private final StateKey<Account> key;
+        private final StateValue stored;
         private final Account account;
         private final Principal principal;
         private final byte[] secret;
@@ -317,10 +320,10 @@ public final class Authentication implements Authenticator {
          */
         private volatile byte[] verifiedDigest = new byte[0];
 
-        CachedUser(String name, String text, SecretReader reader) {
+        CachedUser(String name, StateValue stored, SecretReader reader) {
             this.key = Account.key(name);
-            this.text = text;
-            this.account = Account.parse(name, text);
+            this.stored = stored;
+            this.account = stored.decode(key);
             this.principal = new Principal(name, account.createdMs(), account.role(), account.grants());
             this.secret = reader.secret(account);
             this.prototype = secret.length == 0 ? null : mac(secret);
@@ -362,7 +365,7 @@ public final class Authentication implements Authenticator {
             if (account.passwordHash() == null) {
                 return false;
             }
-            byte[] digest = Secrets.sha256(text + password); // the account text contains the salt
+            byte[] digest = Secrets.sha256(credentials(account) + password); // the hash contains the salt
             if (Secrets.areEqual(digest, verifiedDigest)) {
                 return true;
             }
@@ -376,9 +379,12 @@ public final class Authentication implements Authenticator {
 
     @Override
     public String credentialFingerprint(String name) {
-        String text = settings.apply(Account.key(name));
-        Account account = text == null ? null : Account.parse(name, text);
-        return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
+        Account account = state.get().get(Account.key(name));
+        return account == null ? "" : credentials(account);
+    }
+
+    private static String credentials(Account account) {
+        return account.passwordHash() + " " + account.sealedSecret();
     }
 
     /** Returns a value that identifies the key without revealing it. */
@@ -388,6 +394,6 @@ public final class Authentication implements Authenticator {
 
     /** Returns the fingerprint of the key that encrypted the user secrets; null while there are no secrets. */
     public static @Nullable String keyFingerprintInUse(Catalog catalog) {
-        return catalog.setting(KEY_FINGERPRINT);
+        return catalog.table().get(KEY_FINGERPRINT);
     }
 }

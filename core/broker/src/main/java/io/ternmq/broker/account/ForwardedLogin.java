@@ -1,6 +1,7 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * receiving node looks them up.
  *
  * @param identity the user's {@link Principal#identity}; empty unless the kind is {@code USER}
- * @param token the catalog key of the token that the user presented, or null
+ * @param token the key of the token that the user presented, in its released form, or null
  */
 public record ForwardedLogin(
         Kind kind, String identity, @Nullable SettingKey token, long tokenExpiresMs) {
@@ -25,7 +26,7 @@ public record ForwardedLogin(
         Principal.TokenLogin token = principal.token();
         return token == null
                 ? new ForwardedLogin(kind(principal), principal.identity(), null, 0)
-                : new ForwardedLogin(Kind.USER, principal.identity(), token.key(), token.expiresMs());
+                : new ForwardedLogin(Kind.USER, principal.identity(), LegacyKeys.keyOf(token.key()), token.expiresMs());
     }
 
     private static Kind kind(Principal principal) {
@@ -47,7 +48,8 @@ public record ForwardedLogin(
                 Principal user = authentication.authorizer().restore(identity);
                 yield token == null || user.name().isEmpty()
                         ? user
-                        : authentication.current(user.with(new Principal.TokenLogin(token, tokenExpiresMs)));
+                        : authentication.current(user.with(new Principal.TokenLogin(
+                                AccessToken.key(token.key()).id(), tokenExpiresMs)));
             }
         };
     }

@@ -14,7 +14,6 @@ import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.time.Instant;
@@ -44,11 +43,7 @@ public final class Accounts implements AccountAdmin {
     public List<AccountView> list() {
         caller.requireAdmin();
         List<AccountView> found = new ArrayList<>();
-        store.committed().forEach((key, text) -> {
-            if (key.namespace().equals(SettingKey.ACCOUNTS)) {
-                found.add(view(Account.parse(key.key(), text)));
-            }
-        });
+        store.committed().all(Account.TYPE).forEach((key, account) -> found.add(view(account)));
         found.sort(Comparator.comparing(AccountView::name));
         return found;
     }
@@ -58,11 +53,11 @@ public final class Accounts implements AccountAdmin {
         if (!caller.name().equals(name)) {
             caller.requireAdmin();
         }
-        String text = store.committed().get(Account.key(name));
-        if (text == null) {
+        Account account = store.committed().get(Account.key(name));
+        if (account == null) {
             throw new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
         }
-        return view(Account.parse(name, text));
+        return view(account);
     }
 
     @Override
@@ -157,12 +152,8 @@ public final class Accounts implements AccountAdmin {
     }
 
     private List<AccessToken> tokens() {
-        List<AccessToken> found = new ArrayList<>();
-        store.committed().forEach((key, text) -> {
-            if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)) {
-                found.add(AccessToken.parse(key.key(), text));
-            }
-        });
+        List<AccessToken> found =
+                new ArrayList<>(store.committed().all(AccessToken.TYPE).values());
         found.sort(Comparator.comparing(AccessToken::createdMs));
         return found;
     }

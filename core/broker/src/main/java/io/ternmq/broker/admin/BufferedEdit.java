@@ -1,47 +1,39 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.protocol.access.SettingStore;
-import io.ternmq.protocol.naming.SettingKey;
-import java.util.HashMap;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** An edit of the accounts that sees its own writes, for a change whose steps depend on each other. */
 final class BufferedEdit implements SettingStore.Edit {
     private final SettingStore.Edit stored;
-    private final Map<SettingKey, String> values = new HashMap<>();
-    private final Map<SettingKey, @Nullable String> written = new LinkedHashMap<>();
+    private final StateTable table = new StateTable();
+    private final Map<StateId, Runnable> writes = new LinkedHashMap<>();
 
     BufferedEdit(SettingStore.Edit stored) {
         this.stored = stored;
-        stored.forEach((key, value) -> {
-            if (key.namespace().startsWith(SettingKey.ACCOUNTS)) {
-                values.put(key, value);
-            }
-        });
+        for (StateKind kind :
+                List.of(StateKind.ACCOUNT, StateKind.ACCESS_TOKEN, StateKind.HAS_USERS, StateKind.KEY_FINGERPRINT)) {
+            stored.table()
+                    .ids(kind)
+                    .forEach(id -> table.apply(id, stored.table().value(id)));
+        }
     }
 
     /** Passes the writes on. */
     void flush() {
-        written.forEach((key, value) -> {
-            if (value == null) {
-                stored.delete(key);
-            } else {
-                stored.put(key, value);
-            }
-        });
+        writes.values().forEach(Runnable::run);
     }
 
     @Override
-    public @Nullable String get(SettingKey key) {
-        return values.get(key);
-    }
-
-    @Override
-    public void forEach(BiConsumer<SettingKey, String> action) {
-        values.forEach(action);
+    public StateTable table() {
+        return table;
     }
 
     @Override
@@ -55,15 +47,15 @@ final class BufferedEdit implements SettingStore.Edit {
     }
 
     @Override
-    public void put(SettingKey key, String value) {
-        values.put(key, value);
-        written.put(key, value);
+    public <V> void put(StateKey<V> key, V value) {
+        table.apply(key.id(), key.type().encode(value, FeatureLevel.NEWEST));
+        writes.put(key.id(), () -> stored.put(key, value));
     }
 
     @Override
-    public void delete(SettingKey key) {
-        values.remove(key);
-        written.put(key, null);
+    public void delete(StateKey<?> key) {
+        table.apply(key.id(), null);
+        writes.put(key.id(), () -> stored.delete(key));
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.record.SettingPut;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,13 +17,14 @@ import java.util.Map;
  * shard defines these topics itself, and later changes are sent to all shards. Admin threads only.
  */
 final class DeadLetterRetention {
-    private static final SettingKey COPIED = new SettingKey(Deletion.NAMESPACE, "dead-letter-retention-copied");
+    private static final StateKey<Boolean> COPIED =
+            StateType.of(StateKind.DEAD_LETTER_RETENTION_COPIED, Boolean.class).key();
 
     private DeadLetterRetention() {}
 
     /** Returns whether the copy is complete. Safe to repeat; throws a rejection. */
     static boolean copyOnce(Catalog metadata, ShardAccess shard) {
-        if (shard.catalog().setting(COPIED) != null) {
+        if (shard.catalog().table().contains(COPIED)) {
             return true;
         }
         if (metadata.position() == 0) {
@@ -36,7 +37,7 @@ final class DeadLetterRetention {
         }
         shard.change(decision -> {
             decision.requireSpace(Decision.RECORDS_BYTES);
-            decision.append(new SettingPut(COPIED, "true"));
+            decision.put(COPIED, true);
         });
         return true;
     }

@@ -14,9 +14,9 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -38,11 +38,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, retries, redrives and purges dead letters. A setting in the log holds the redrive marks, which record the dead
+ * Lists, retries, redrives and purges dead letters. A row in the log holds the redrive marks, which record the dead
  * letters that have been retried or redriven. It is written atomically with each resent message. Admin threads only.
  */
 public final class DeadLetters extends DeadLetterRules<Topic> {
-    private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final ShardAccess shard;
@@ -181,7 +180,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         }
         marks.markRedriven(offset, position);
         raiseFloor(dead, marks);
-        return StateCommands.withSetting(key(dead), marks.text());
+        return StateCommands.withState(key(dead), marks.stored());
     }
 
     /**
@@ -282,7 +281,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         shard.change(decision -> {
             decision.requireSpace(Decision.RECORDS_BYTES);
             StateCommands.deleteTopic(decision, topic.name());
-            decision.state().settings().decideDelete(key(topic)).ifPresent(decision::append);
+            decision.delete(key(topic));
         });
     }
 
@@ -304,8 +303,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
      * saved, resets the offset below which all dead letters count as redriven.
      */
     private RedriveMarks marks(Topic topic) {
-        String stored = shard.shard().catalog().setting(key(topic));
-        RedriveMarks marks = RedriveMarks.parse(stored == null ? "" : stored);
+        var marks = new RedriveMarks(shard.shard().catalog().table().getOrDefault(key(topic), RedrivenLetters.NONE));
         boolean isStale = marks.fenceOffset() >= 0 && !isFenceIntact(topic.queueNo(0), marks);
         if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isStale) {
             marks.resetFloor();
@@ -320,7 +318,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
                 && firstPosition(queueNo, marks.fenceOffset(), entries.position(0)) == marks.fencePosition();
     }
 
-    private SettingKey key(Topic topic) {
-        return new SettingKey(NAMESPACE, topic.name() + '/' + shard.brokerName() + "/0");
+    private StateKey<RedrivenLetters> key(Topic topic) {
+        return RedrivenLetters.TYPE.key(topic.name(), shard.brokerName(), "0");
     }
 }

@@ -12,7 +12,6 @@ import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -21,6 +20,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LaneStore;
 import io.ternmq.shard.state.Settings;
 import java.time.Duration;
 import java.util.Collection;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
 public final class Groups implements GroupAdmin {
-    private static final String LANES = "TERN_LANES";
+
     private final ShardAccess shard;
     private final Members clients;
     private final Backlog backlog;
@@ -167,14 +167,9 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public List<LaneView> lanes(String name) {
-        String prefix = shard.group(name).name() + " ";
-        return shard.broker().catalog().settings().keySet().stream()
-                .filter(key -> key.namespace().equals(LANES) && key.key().startsWith(prefix))
-                .map(SettingKey::key)
-                .sorted()
-                .map(key -> key.substring(prefix.length()).split(" ", 2))
-                .filter(parts -> parts.length == 2)
-                .map(parts -> new LaneView(parts[0], parts[1]))
+        return shard.catalog().table().keys(LaneStore.LANES, shard.group(name).name()).stream()
+                .map(key -> new LaneView(key.name(1), key.name(2)))
+                .sorted(Comparator.comparing(LaneView::topic).thenComparing(LaneView::lane))
                 .toList();
     }
 

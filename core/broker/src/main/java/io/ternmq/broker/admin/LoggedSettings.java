@@ -2,38 +2,41 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.state.Settings;
-import java.util.Map;
-import java.util.function.BiConsumer;
+import io.ternmq.shard.state.StateWrite;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** The settings in a shard's log. Admin threads only. */
+/** The state table in a shard's log. Admin threads only. */
 public record LoggedSettings(ShardAccess shard) implements SettingStore {
 
     /**
-     * A setting may grow by this much without a memory check. This lets an operator disable a user or replace a secret
+     * A row may grow by this much without a memory check. This lets an operator disable a user or replace a secret
      * even when the memory budget is exceeded.
      */
     private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     @Override
-    public Map<SettingKey, String> committed() {
-        return shard.broker().catalog().settings();
+    public StateTable committed() {
+        return shard.broker().catalog().table();
     }
 
     @Override
-    public void put(SettingKey key, String value) {
-        shard.<String>execute(outcome -> StateCommands.putSetting(key, value, outcome));
+    public <V> void put(StateKey<V> key, V value) {
+        shard.<V>execute(outcome -> StateCommands.put(key, value, outcome));
     }
 
     @Override
-    public void delete(SettingKey key) {
-        boolean unused = shard.execute(outcome -> StateCommands.deleteSetting(key, outcome));
+    public void delete(StateKey<?> key) {
+        shard.change(decision -> {
+            if (decision.state().table().contains(key)) {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                decision.delete(key);
+            }
+        });
     }
 
     @Override
@@ -43,23 +46,14 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
 
     private record Records(Decision decision) implements Edit {
 
-        private Settings settings() {
-            return decision.state().settings();
-        }
-
         @Override
-        public @Nullable String get(SettingKey key) {
-            return settings().get(key);
-        }
-
-        @Override
-        public void forEach(BiConsumer<SettingKey, String> action) {
-            settings().forEach(action);
+        public StateTable table() {
+            return decision.state().table();
         }
 
         @Override
         public boolean isFull() {
-            return settings().isFull();
+            return decision.state().settings().isFull();
         }
 
         @Override
@@ -68,17 +62,18 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
         }
 
         @Override
-        public void put(SettingKey key, String value) {
-            long growthBytes = settings().growthBytes(key, value);
+        public <V> void put(StateKey<V> key, V value) {
+            var write = new StateWrite(decision.state(), key, value);
+            long growthBytes = write.growthBytes();
             if (growthBytes > UNCHECKED_GROWTH_BYTES) {
                 decision.requireHeadroom(MemoryUse.METADATA, growthBytes);
             }
-            settings().decidePut(key, value).ifPresent(decision::append);
+            decision.put(write);
         }
 
         @Override
-        public void delete(SettingKey key) {
-            settings().decideDelete(key).ifPresent(decision::append);
+        public void delete(StateKey<?> key) {
+            decision.delete(key);
         }
 
         @Override

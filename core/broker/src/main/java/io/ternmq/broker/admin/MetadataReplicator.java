@@ -15,7 +15,6 @@ import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.record.SettingPut;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -108,13 +107,11 @@ public final class MetadataReplicator {
     /** Makes a change of the snapshot, unless the shard has applied a later version. Returns whether it did. */
     private static boolean change(ShardAccess shard, MetadataSnapshot snapshot, Consumer<Decision> change) {
         return shard.execute(outcome -> StateCommand.write(outcome, decision -> {
-            var settings = decision.state().settings();
-            if (snapshot.version() < new MetadataVersions(settings::get).snapshotMin()) {
+            if (snapshot.version() < new MetadataVersions(decision.state().table()).snapshotMin()) {
                 return false;
             }
             decision.requireSpace(Decision.RECORDS_BYTES);
-            settings.decidePut(Deletion.APPLIED_VERSION, Long.toString(snapshot.version()))
-                    .ifPresent(decision::append);
+            decision.put(Deletion.APPLIED_VERSION, snapshot.version());
             change.accept(decision);
             return true;
         }));
@@ -141,12 +138,11 @@ public final class MetadataReplicator {
     }
 
     private static void delete(Decision decision, Deletion deletion) {
-        if (new MetadataVersions(decision.state().settings()::get).hasApplied(deletion)) {
+        if (new MetadataVersions(decision.state().table()).hasApplied(deletion)) {
             return;
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
-        decision.append(
-                new SettingPut(MetadataVersions.deletedKey(deletion.kind()), Long.toString(deletion.version())));
+        decision.put(MetadataVersions.deletedKey(deletion.kind()), deletion.version());
         if (deletion.kind() != Deletion.Kind.TOPIC) {
             StateCommands.deleteGroup(decision, deletion.name(), deletion.kind() == Deletion.Kind.GROUP_WITH_OFFSETS);
         } else if (Names.isShardedTopic(deletion.name())) {
@@ -155,13 +151,13 @@ public final class MetadataReplicator {
     }
 
     public static boolean hasApplied(Catalog target, Deletion deletion) {
-        return new MetadataVersions(target::setting).hasApplied(deletion);
+        return new MetadataVersions(target.table()).hasApplied(deletion);
     }
 
     /**
      * Returns whether the target has applied all topic deletions up to the given position in the metadata shard's log.
      */
     public static boolean hasDeletedTopicsTo(Catalog target, long position) {
-        return new MetadataVersions(target::setting).deleted(Deletion.Kind.TOPIC) >= position;
+        return new MetadataVersions(target.table()).deleted(Deletion.Kind.TOPIC) >= position;
     }
 }

@@ -71,6 +71,6 @@ public record MetadataSnapshot(
     }
 
     private static long version(Catalog source) {
-        return new MetadataVersions(source::setting).base() + source.position();
+        return new MetadataVersions(source.table()).base() + source.position();
     }
 }

@@ -1,30 +1,33 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Deletion;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that order metadata changes. A <i>version</i> is a position in the metadata shard's log, plus {@link
+ * The rows that order metadata changes. A <i>version</i> is a position in the metadata shard's log, plus {@link
  * #BASE}. Every other shard stores the versions that it has applied, atomically with the changes.
  */
 final class MetadataVersions {
     /** In the metadata shard: raised when its log has lost its end, so that versions keep increasing. */
-    static final SettingKey BASE = new SettingKey(Deletion.NAMESPACE, "version-base");
+    static final StateKey<Long> BASE =
+            StateType.of(StateKind.VERSION_BASE, Long.class).key();
 
-    private static final SettingKey TOPICS_DELETED = new SettingKey(Deletion.NAMESPACE, "topics-deleted");
-    private static final SettingKey GROUPS_DELETED = new SettingKey(Deletion.NAMESPACE, "groups-deleted");
+    private static final StateKey<Long> TOPICS_DELETED =
+            StateType.of(StateKind.TOPICS_DELETED, Long.class).key();
+    private static final StateKey<Long> GROUPS_DELETED =
+            StateType.of(StateKind.GROUPS_DELETED, Long.class).key();
 
-    private final Function<SettingKey, @Nullable String> settings;
+    private final StateTable table;
 
-    /** @param settings looks up a shard's settings */
-    MetadataVersions(Function<SettingKey, @Nullable String> settings) {
-        this.settings = settings;
+    MetadataVersions(StateTable table) {
+        this.table = table;
     }
 
     /** Returns the key of the version up to which a shard has applied all deletions of this kind. */
-    static SettingKey deletedKey(Deletion.Kind kind) {
+    static StateKey<Long> deletedKey(Deletion.Kind kind) {
         return kind == Deletion.Kind.TOPIC ? TOPICS_DELETED : GROUPS_DELETED;
     }
 
@@ -50,8 +53,7 @@ final class MetadataVersions {
         return Math.max(get(Deletion.APPLIED_VERSION, 0), deleted + 1);
     }
 
-    private long get(SettingKey key, long absent) {
-        String value = settings.apply(key);
-        return value == null ? absent : Long.parseLong(value);
+    private long get(StateKey<Long> key, long absent) {
+        return table.getOrDefault(key, absent);
     }
 }

@@ -13,10 +13,7 @@ public final class ReplicationFactorRecorder {
         boolean unused = executor.callAs(Principal.OWNER, admin -> {
             admin.shard().change(decision -> {
                 decision.requireSpace(Decision.RECORDS_BYTES);
-                decision.state()
-                        .settings()
-                        .decidePut(ReplicationFactor.KEY, Integer.toString(replicas))
-                        .ifPresent(decision::append);
+                decision.put(ReplicationFactor.KEY, replicas);
             });
             return true;
         });

@@ -4,9 +4,7 @@ import io.ternmq.broker.core.PeerShard;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Deletions;
@@ -15,10 +13,8 @@ import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.record.GroupDeleted;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.record.TopicDeleted;
-import io.ternmq.shard.state.Settings;
-import java.util.ArrayList;
+import io.ternmq.shard.state.StateWrite;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -60,8 +56,7 @@ public final class Tombstones {
     }
 
     private static boolean decideDelete(Decision decision, Deletion.Kind kind, String name) {
-        Settings settings = decision.state().settings();
-        SettingKey key = kind.tombstone(name);
+        StateKey<Long> key = kind.tombstone(name);
         boolean isTopic = kind == Deletion.Kind.TOPIC;
         OptionalLong topicPosition = isTopic ? TopicDeletion.decide(decision, name) : OptionalLong.empty();
         boolean existed = isTopic ? topicPosition.isPresent() : StateCommands.deleteGroup(decision, name, false);
@@ -76,8 +71,9 @@ public final class Tombstones {
             admit(decision, key);
             decision.append(isTopic ? new TopicDeleted(name, new int[0]) : new GroupDeleted(name));
         }
-        long version = new MetadataVersions(settings::get).base() + topicPosition.orElse(decision.lastRecordPosition());
-        decision.append(new SettingPut(key, Long.toString(version)));
+        long version = new MetadataVersions(decision.state().table()).base()
+                + topicPosition.orElse(decision.lastRecordPosition());
+        decision.put(key, version);
         if (kind == Deletion.Kind.GROUP_WITH_OFFSETS) {
             StateCommands.deleteOffsets(decision, name);
         }
@@ -98,14 +94,10 @@ public final class Tombstones {
     }
 
     /** Limits the tombstones that take the place of no topic or group. */
-    private static void admit(Decision decision, SettingKey key) {
-        Settings settings = decision.state().settings();
-        String longest = Long.toString(Long.MAX_VALUE);
-        String problem = settings.clientStateProblem(key, longest);
-        if (problem != null) {
-            throw new RejectedException(ErrorCode.BUSY, problem);
-        }
-        decision.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, longest));
+    private static void admit(Decision decision, StateKey<Long> key) {
+        var longest = new StateWrite(decision.state(), key, Long.MAX_VALUE);
+        longest.requireCapacity(true);
+        decision.requireHeadroom(MemoryUse.METADATA, longest.growthBytes());
         decision.requireSpace(Decision.RECORDS_BYTES);
     }
 
@@ -123,7 +115,7 @@ public final class Tombstones {
         return source.read(() -> {
             SortedMap<Long, Deletion> byVersion = new TreeMap<>();
             // A leader of an older version stores no tombstones, and knows no version base.
-            if (new MetadataVersions(source::setting).base() == 0) {
+            if (new MetadataVersions(source.table()).base() == 0) {
                 addRecent(byVersion, Deletion.Kind.TOPIC, source.deletedTopics(), targets);
                 addRecent(byVersion, Deletion.Kind.GROUP, source.deletedGroups(), targets);
             }
@@ -135,17 +127,14 @@ public final class Tombstones {
     private static void addRecent(
             Map<Long, Deletion> byVersion, Deletion.Kind kind, Deletions recent, List<Catalog> targets) {
         long applied = targets.stream()
-                .mapToLong(target -> new MetadataVersions(target::setting).deleted(kind))
+                .mapToLong(target -> new MetadataVersions(target.table()).deleted(kind))
                 .min()
                 .orElse(Long.MAX_VALUE);
         recent.after(applied).forEach((name, position) -> byVersion.put(position, new Deletion(kind, name, position)));
     }
 
     private static List<Deletion> stored(Catalog catalog) {
-        List<Deletion> stored = new ArrayList<>();
-        catalog.shardSettings()
-                .forEach((key, value) -> Deletion.ofTombstone(key, value).ifPresent(stored::add));
-        return stored;
+        return Deletion.unfinished(catalog.table());
     }
 
     /** Removes the tombstones up to a version. Call only when every shard has applied those deletions. */
@@ -164,13 +153,12 @@ public final class Tombstones {
     private void remove(Predicate<Deletion> isApplied) {
         for (Deletion deletion : stored(shard.catalog())) {
             if (isApplied.test(deletion)) {
-                SettingKey key = deletion.kind().tombstone(deletion.name());
+                StateKey<Long> key = deletion.kind().tombstone(deletion.name());
                 shard.change(decision -> {
-                    Settings settings = decision.state().settings();
                     // The name may have been deleted again since.
-                    if (Long.toString(deletion.version()).equals(settings.get(key))) {
+                    if (decision.state().table().getOrDefault(key, -1L) == deletion.version()) {
                         decision.requireSpace(Decision.RECORDS_BYTES);
-                        settings.decideDelete(key).ifPresent(decision::append);
+                        decision.delete(key);
                     }
                 });
             }
@@ -184,18 +172,18 @@ public final class Tombstones {
     private void keepVersionsIncreasing() {
         Catalog own = shard.catalog();
         long applied = others().stream()
-                .mapToLong(other -> new MetadataVersions(other::setting).snapshotMin())
+                .mapToLong(other -> new MetadataVersions(other.table()).snapshotMin())
                 .max()
                 .orElse(0);
-        if (applied <= new MetadataVersions(own::setting).base() + own.position()) {
+        if (applied <= new MetadataVersions(own.table()).base() + own.position()) {
             return;
         }
         shard.change(decision -> {}); // a follower may have published the current batch before this leader
         shard.change(decision -> {
             long base = applied - own.position();
-            if (base > new MetadataVersions(decision.state().settings()::get).base()) {
+            if (base > new MetadataVersions(decision.state().table()).base()) {
                 decision.requireSpace(Decision.RECORDS_BYTES);
-                decision.append(new SettingPut(MetadataVersions.BASE, Long.toString(base)));
+                decision.put(MetadataVersions.BASE, base);
                 LOG.warn(
                         "The metadata shard has lost changes that other shards applied. Its topics and groups prevail");
             }

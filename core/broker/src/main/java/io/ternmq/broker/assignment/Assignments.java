@@ -9,12 +9,13 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +128,13 @@ public final class Assignments {
             callback.onSuccess(stored);
             notifyMembers(group);
         }));
-        String value = new RequestMode(byLease, sharedCount).encode();
-        client.submit(StateCommands.putSetting(RequestMode.key(topic, group), value, outcome), callback);
+        var value = new RequestMode(byLease, sharedCount);
+        client.submit(
+                StateCommand.write(outcome, decision -> {
+                    StateCommands.put(decision, RequestMode.key(topic, group), value);
+                    return mode;
+                }),
+                callback);
     }
 
     private void notifyMembers(String group) {
@@ -160,14 +166,14 @@ public final class Assignments {
     }
 
     private RequestMode mode(String topic, String group) {
-        SettingKey key = RequestMode.key(topic, group);
-        String value = broker.catalog().setting(key);
+        StateKey<RequestMode> key = RequestMode.key(topic, group);
+        RequestMode value = broker.catalog().table().get(key);
         if (value == null) { // the mode may have been set before this shard was added
             value = broker.metadataShard()
-                    .map(shard -> shard.catalog().setting(key))
+                    .map(shard -> shard.catalog().table().get(key))
                     .orElse(null);
         }
-        return value == null ? RequestMode.BY_OFFSET : RequestMode.decode(value);
+        return value == null ? RequestMode.BY_OFFSET : value;
     }
 
     private static RejectedException illegal(String detail) {

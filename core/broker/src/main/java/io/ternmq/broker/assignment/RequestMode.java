@@ -1,44 +1,29 @@
 package io.ternmq.broker.assignment;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.broker.legacy.RequestModeText;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 
 /**
- * How a group's members fetch a topic's messages. Stored as a setting in the log.
+ * How a group's members fetch a topic's messages. Stored in the log.
  *
  * @param byLease true for POP, false for PULL
  * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
  */
-record RequestMode(boolean byLease, int sharedCount) {
+public record RequestMode(boolean byLease, int sharedCount) {
     static final RequestMode BY_OFFSET = new RequestMode(false, 0);
 
     static final String POP = "POP";
     static final String PULL = "PULL";
-    private static final String NAMESPACE = "TERN_MESSAGE_REQUEST_MODE";
-    private static final char SEPARATOR = ' ';
+    private static final StateType<RequestMode> TYPE =
+            StateType.of(StateKind.REQUEST_MODE, RequestMode.class, new RequestModeText());
 
-    /** Returns the setting key. The separator is safe because topic and group names contain no spaces. */
-    static SettingKey key(String topic, String group) {
-        return new SettingKey(NAMESPACE, topic + SEPARATOR + group);
+    static StateKey<RequestMode> key(String topic, String group) {
+        return TYPE.key(topic, group);
     }
 
     String wireName() {
         return byLease ? POP : PULL;
-    }
-
-    String encode() {
-        return wireName() + SEPARATOR + sharedCount;
-    }
-
-    /** Parses a setting value. A malformed value yields the default. */
-    static RequestMode decode(String value) {
-        String prefix = POP + SEPARATOR;
-        if (!value.startsWith(prefix)) {
-            return BY_OFFSET;
-        }
-        try {
-            return new RequestMode(true, Integer.parseInt(value.substring(prefix.length())));
-        } catch (NumberFormatException e) {
-            return BY_OFFSET;
-        }
     }
 }

@@ -74,7 +74,7 @@ public final class Broker implements AutoCloseable {
 
     /** Creates the broker with the given reader threads, which perform reads that may hit the disk. */
     public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock, Readers readers) {
-        this(shard, membership, replies, clock, readers, new Authentication(shard.catalog()::setting, clock));
+        this(shard, membership, replies, clock, readers, new Authentication(shard.catalog()::table, clock));
     }
 
     /** Creates the broker for one shard of a multi-shard cluster. All shards share the same users. */

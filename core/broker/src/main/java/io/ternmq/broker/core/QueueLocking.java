@@ -7,30 +7,31 @@ import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.state.Settings;
+import io.ternmq.shard.state.StateWrite;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks queues for ordered consumers and persists each lock as a setting in the log. A change of owner is written to
+ * Locks queues for ordered consumers and persists each lock in the log. A change of owner is written to
  * the log before the new owner is notified.
  *
  * <p>A consumer assumes that it still holds its locks while the server restarts. After a restart, the previous owners
  * therefore keep their queues for one lock timeout. The commands can be created on any thread.
  */
 public final class QueueLocking {
-    private static final String NAMESPACE = "TERN_QUEUE_LOCKS";
-    private static final String SEPARATOR = " ";
+    /** The id of the client that holds a lock, by group, topic and queue id. */
+    private static final StateType<String> OWNERS = StateType.of(StateKind.QUEUE_LOCK, String.class);
 
     private final QueueLocks locks;
 
@@ -82,12 +83,15 @@ public final class QueueLocking {
 
     /** Returns a command that restores the locks persisted in the log. */
     Command restore() {
-        return new InternalCommand(decision -> decision.state().settings().forEach((key, clientId) -> {
-            GroupQueue queue = queue(key);
-            if (queue != null) {
-                locks.restore(queue, clientId);
-            }
-        }));
+        return new InternalCommand(decision -> decision.state()
+                .table()
+                .all(OWNERS)
+                .forEach((key, clientId) -> {
+                    GroupQueue queue = queue(key);
+                    if (queue != null) {
+                        locks.restore(queue, clientId);
+                    }
+                }));
     }
 
     private Locked decideLock(Decision decision, String group, String clientId, List<LockedQueue> queues) {
@@ -96,17 +100,19 @@ public final class QueueLocking {
         List<LockedQueue> unpersisted = new ArrayList<>();
         long growthBytes = 0;
         for (LockedQueue queue : locked.acquired()) {
-            SettingKey key = key(new GroupQueue(group, queue));
-            Optional<SettingPut> put = settings.decidePut(key, clientId);
-            boolean isNew = settings.get(key) == null;
+            StateKey<String> key = key(new GroupQueue(group, queue));
+            if (clientId.equals(decision.state().table().get(key))) {
+                continue;
+            }
+            var write = new StateWrite(decision.state(), key, clientId);
+            boolean isNew = !decision.state().table().contains(key);
             boolean isFull = settings.isFull()
-                    || !decision.memory()
-                            .hasHeadroom(MemoryUse.METADATA, growthBytes + settings.growthBytes(key, clientId));
-            if (put.isPresent() && ((isNew && isFull) || !decision.hasSpace(Decision.RECORDS_BYTES))) {
+                    || !decision.memory().hasHeadroom(MemoryUse.METADATA, growthBytes + write.growthBytes());
+            if ((isNew && isFull) || !decision.hasSpace(Decision.RECORDS_BYTES)) {
                 unpersisted.add(queue);
             } else {
-                growthBytes += settings.growthBytes(key, clientId);
-                put.ifPresent(decision::append);
+                growthBytes += write.growthBytes();
+                decision.put(write);
             }
         }
         return unpersisted.isEmpty() ? locked : without(unpersisted, locked, group, clientId);
@@ -123,23 +129,19 @@ public final class QueueLocking {
     }
 
     private static void deletePersisted(Decision decision, GroupQueue queue) {
-        decision.state().settings().decideDelete(key(queue)).ifPresent(decision::append);
+        decision.delete(key(queue));
     }
 
-    private static SettingKey key(GroupQueue queue) {
-        return new SettingKey(
-                NAMESPACE,
-                queue.group()
-                        + SEPARATOR
-                        + queue.queue().topic()
-                        + SEPARATOR
-                        + queue.queue().queueId());
+    private static StateKey<String> key(GroupQueue queue) {
+        return OWNERS.key(
+                queue.group(),
+                queue.queue().topic(),
+                Integer.toString(queue.queue().queueId()));
     }
 
-    private static @Nullable GroupQueue queue(SettingKey key) {
-        String[] parts = key.key().split(SEPARATOR, -1);
-        return key.namespace().equals(NAMESPACE) && parts.length == 3 && parts[2].matches("\\d{1,5}")
-                ? new GroupQueue(parts[0], new LockedQueue(parts[1], Integer.parseInt(parts[2])))
+    private static @Nullable GroupQueue queue(StateKey<String> key) {
+        return key.name(2).matches("\\d{1,5}")
+                ? new GroupQueue(key.name(0), new LockedQueue(key.name(1), Integer.parseInt(key.name(2))))
                 : null;
     }
 }

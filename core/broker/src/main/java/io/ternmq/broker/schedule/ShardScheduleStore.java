@@ -1,35 +1,41 @@
 package io.ternmq.broker.schedule;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.broker.admin.InternalProducer;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.admin.TopicSchedules;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.schedule.Alarm;
 import io.ternmq.schedule.ScheduleDefinition;
+import io.ternmq.schedule.ScheduleProgress;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.state.StateWrite;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Stores schedules and their progress in the shard's settings. Only the deletion of a topic changes them otherwise. */
+/** Stores schedules and their progress in the state table. Only the deletion of a topic changes them otherwise. */
 public final class ShardScheduleStore implements ScheduleStore {
 
-    private static final String SCHEDULES = SettingKey.SCHEDULES;
-    private static final String PROGRESS = SettingKey.SCHEDULE_PROGRESS;
+    private static final StateType<ScheduleAdmin.Schedule> SCHEDULES = TopicSchedules.DEFINITIONS;
+    private static final StateType<ScheduleProgress> PROGRESS = TopicSchedules.PROGRESS;
 
     private final ShardAccess shard;
     private final InternalProducer producer;
@@ -42,7 +48,7 @@ public final class ShardScheduleStore implements ScheduleStore {
     private boolean mayHaveChanged = true;
 
     /** The schedules that the service knows, so that it learns of those that were deleted with their topic. */
-    private final Set<SettingKey> loaded = new HashSet<>();
+    private final Set<StateKey<?>> loaded = new HashSet<>();
 
     ShardScheduleStore(Broker broker, ProduceOptions options) {
         this.shard = new ShardAccess(broker);
@@ -57,8 +63,7 @@ public final class ShardScheduleStore implements ScheduleStore {
 
     @Override
     public boolean isEmpty() {
-        return shard.catalog().settings().keySet().stream()
-                .noneMatch(key -> key.namespace().equals(SCHEDULES));
+        return shard.catalog().table().count(SCHEDULES) == 0;
     }
 
     @Override
@@ -79,52 +84,52 @@ public final class ShardScheduleStore implements ScheduleStore {
     }
 
     @Override
-    public Optional<Map<String, Stored>> readIfChanged() {
-        if (!mayHaveChanged && loaded.stream().allMatch(key -> shard.catalog().setting(key) != null)) {
+    public Optional<Map<String, Supplier<Stored>>> readIfChanged() {
+        StateTable table = shard.catalog().table();
+        if (!mayHaveChanged && loaded.stream().allMatch(table::contains)) {
             return Optional.empty();
         }
         mayHaveChanged = false;
         loaded.clear();
-        Map<String, Stored> found = new HashMap<>();
-        shard.catalog().settings().forEach((key, definition) -> {
-            if (key.namespace().equals(SCHEDULES)) {
-                loaded.add(key);
-                String progress = shard.catalog().setting(new SettingKey(PROGRESS, key.key()));
-                found.put(
-                        key.key(),
-                        progress == null
-                                ? Stored.startingAt(definition, clock.time())
-                                : new Stored(definition, progress));
-            }
-        });
+        Map<String, Supplier<Stored>> found = new HashMap<>();
+        for (StateKey<ScheduleAdmin.Schedule> key : table.keys(SCHEDULES)) {
+            loaded.add(key);
+            found.put(key.name(0), () -> {
+                ScheduleAdmin.Schedule definition = Objects.requireNonNull(table.get(key), "deleted with its topic");
+                ScheduleProgress progress = table.get(PROGRESS.key(key.name(0)));
+                return progress == null
+                        ? Stored.startingAt(definition, clock.time())
+                        : new Stored(definition, progress);
+            });
+        }
         return Optional.of(found);
     }
 
     @Override
     public boolean put(String name, Stored schedule) {
-        SettingKey key = new SettingKey(SCHEDULES, name);
+        StateKey<ScheduleAdmin.Schedule> key = SCHEDULES.key(name);
         loaded.add(key);
         return change(decision -> {
-            if (!schedule.definition().equals(decision.state().settings().get(key))) {
-                decision.requireMemory(
-                        MemoryUse.METADATA, decision.state().settings().growthBytes(key, schedule.definition()));
-                decision.append(new SettingPut(key, schedule.definition()));
+            var write = new StateWrite(decision.state(), key, schedule.definition());
+            if (write.growthBytes() > 0) {
+                decision.requireMemory(MemoryUse.METADATA, write.growthBytes());
             }
-            decision.append(new SettingPut(new SettingKey(PROGRESS, name), schedule.progress()));
+            decision.put(write);
+            decision.put(PROGRESS.key(name), schedule.progress());
         });
     }
 
     @Override
     public boolean send(String name, Stored before, Stored after, TickMessage message) {
-        TickDone done = new TickDone(new SettingKey(PROGRESS, name), before.progress(), after.progress());
+        TickDone done = new TickDone(PROGRESS.key(name), before.progress(), after.progress());
         return write(() -> producer.send(new ScheduledMessage(message, done)));
     }
 
     @Override
     public boolean delete(String name) {
         return change(decision -> {
-            decision.append(new SettingDeleted(new SettingKey(SCHEDULES, name)));
-            decision.append(new SettingDeleted(new SettingKey(PROGRESS, name)));
+            decision.delete(SCHEDULES.key(name));
+            decision.delete(PROGRESS.key(name));
         });
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
+import io.ternmq.broker.legacy.AccountText;
 import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.mqtt.TopicFilter;
@@ -107,8 +108,8 @@ final class MqttRightsTest {
         List<Grant> grants = List.of(
                 Grant.parse("topic:orders=send"),
                 new Grant(Grant.Kind.MQTT, " living room/a=b,%20/温度/${user}/#", Set.of(Right.RECEIVE)));
-        String stored = new Account("ann", Role.APPLICATION, true, null, null, grants, 1).format();
-        assertThat(Account.parse("ann", stored).grants()).isEqualTo(grants);
+        String stored = new AccountText().format(new Account("ann", Role.APPLICATION, true, null, null, grants, 1));
+        assertThat(new AccountText().parse(List.of("ann"), stored).grants()).isEqualTo(grants);
         assertThat(stored).contains("grants\1topic:orders=send\2");
     }
 }

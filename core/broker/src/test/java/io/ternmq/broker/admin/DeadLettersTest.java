@@ -16,7 +16,6 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -112,12 +111,12 @@ class DeadLettersTest {
         redrive(0L);
         // The listener runs during the commit that deletes the topic, so its read precedes any later command.
         var hasMarks = new CompletableFuture<Boolean>();
-        var marks = new SettingKey("TERN_DLQ_REDRIVEN", topic + "/broker/0");
-        assertThat(shard.catalog().setting(marks)).isNotNull();
+        var marks = RedrivenLetters.TYPE.key(topic, "broker", "0");
+        assertThat(shard.catalog().table().get(marks)).isNotNull();
         shard.catalog().addTopicListener(name -> {
             boolean unused = shard.submit(StateCommand.read(
                     Outcome.ignored(),
-                    decision -> hasMarks.complete(decision.state().settings().get(marks) != null)));
+                    decision -> hasMarks.complete(decision.state().table().get(marks) != null)));
         });
 
         call(admin -> admin.deadLetters().purge(GROUP));

@@ -100,7 +100,7 @@ class MetadataReplicatorTest {
         put(first, "orders", 1);
         replicate();
         assertThat(queueNo("orders")).isNotEqualTo(before);
-        assertThat(first.catalog().shardSettings()).isEmpty();
+        assertThat(Deletion.unfinished(first.catalog().table())).isEmpty();
     }
 
     @Test

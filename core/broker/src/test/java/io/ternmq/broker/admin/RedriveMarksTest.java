@@ -3,6 +3,8 @@ package io.ternmq.broker.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.broker.legacy.RedrivenLettersText;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,33 +13,33 @@ class RedriveMarksTest {
 
     @Test
     void consecutiveRedrivesAdvanceTheFloorAndKeepOnlyTheLastMark() {
-        RedriveMarks marks = RedriveMarks.parse("4|3:300|");
+        RedriveMarks marks = parse("4|3:300|");
         marks.markRedriven(4, 400);
         marks.markRedriven(5, 500);
         assertThat(marks.floor()).isEqualTo(6);
-        assertThat(marks.text()).isEqualTo("6|5:500|");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("6|5:500|");
         assertThat(marks.isRedriven(5, 500)).isTrue();
         assertThat(marks.isRedriven(6, 600)).isFalse();
     }
 
     @Test
     void chosenOnesAreMarkedAndPassedOver() {
-        RedriveMarks marks = RedriveMarks.parse("");
+        RedriveMarks marks = parse("");
         marks.markRedriven(2, 200);
         marks.markRedriven(7, 700);
-        assertThat(marks.text()).isEqualTo("0||2:200,7:700");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("0||2:200,7:700");
         marks.markRedriven(0, 0);
         marks.markRedriven(1, 100);
         assertThat(marks.floor()).isEqualTo(2);
         assertThat(marks.isRedriven(2, 200)).isTrue();
         marks.markRedriven(2, 200);
-        assertThat(marks.text()).isEqualTo("3|2:200|7:700");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("3|2:200|7:700");
     }
 
     @Test
     void parsingDropsMarksBelowTheFloor() {
-        RedriveMarks marks = RedriveMarks.parse("3|1:100|2:200,7:700");
-        assertThat(marks.text()).isEqualTo("3|1:100|7:700");
+        RedriveMarks marks = parse("3|1:100|2:200,7:700");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("3|1:100|7:700");
         assertThat(marks.aheadCount()).isEqualTo(1);
         assertThat(marks.isRedriven(7, 700)).isTrue();
         assertThat(marks.fenceOffset()).isEqualTo(1);
@@ -46,26 +48,26 @@ class RedriveMarksTest {
 
     @Test
     void marksThatOutlivedTheirMessagesMarkNothing() {
-        RedriveMarks marks = RedriveMarks.parse("3|2:200|7:700");
+        RedriveMarks marks = parse("3|2:200|7:700");
         assertThat(marks.isRedriven(7, 900_000)).isFalse();
         marks.resetFloor();
         assertThat(marks.isRedriven(2, 200)).isFalse();
         assertThat(marks.isRedriven(7, 700)).isTrue();
-        assertThat(marks.text()).isEqualTo("0||7:700");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("0||7:700");
     }
 
     @Test
     void advancingTheFloorDropsOlderMarks() {
-        RedriveMarks marks = RedriveMarks.parse("0||2:200,7:700");
+        RedriveMarks marks = parse("0||2:200,7:700");
         marks.advanceFloor(5);
-        assertThat(marks.text()).isEqualTo("5||7:700");
+        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("5||7:700");
         marks.advanceFloor(3);
         assertThat(marks.floor()).isEqualTo(5);
     }
 
     @Test
     void marksAboveTheFloorAreLimited() {
-        RedriveMarks marks = RedriveMarks.parse("");
+        RedriveMarks marks = parse("");
         for (int offset = 1; offset <= RedriveMarks.AHEAD_MAX; offset++) {
             assertThat(marks.hasCapacity()).isTrue();
             marks.markRedriven(offset, offset);
@@ -76,6 +78,10 @@ class RedriveMarksTest {
     @ParameterizedTest
     @ValueSource(strings = {"7", "7|6|", "7||:7", "7||a:b", "7||7:700,", "x||", "1||2:2|"})
     void rejectsMalformedMarks(String text) {
-        assertThatThrownBy(() -> RedriveMarks.parse(text)).hasMessageContaining("'" + text + "' (expected: ");
+        assertThatThrownBy(() -> parse(text)).hasMessageContaining("'" + text + "' (expected: ");
+    }
+
+    private static RedriveMarks parse(String text) {
+        return new RedriveMarks(new RedrivenLettersText().parse(List.of(), text));
     }
 }

@@ -16,6 +16,7 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
+import io.ternmq.schedule.legacy.ScheduleDefinitionText;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -52,8 +53,8 @@ class StoredSchedulesTest {
             try (Broker broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, CLOCK);
                     ScheduleService scheduleService = ShardScheduleStore.service(broker, terms, null)) {
                 ScheduleStore store = new ShardScheduleStore(broker, terms);
-                store.put("malformed", stored("0 0 8 3L * ?"));
-                store.put("workday", stored("0 0 8 30W * ?"));
+                store.put("malformed", stored("malformed", "0 0 8 3L * ?"));
+                store.put("workday", stored("workday", "0 0 8 30W * ?"));
 
                 List<ScheduleAdmin.Status> all = scheduleService.list();
 
@@ -77,9 +78,10 @@ class StoredSchedulesTest {
         }
     }
 
-    private static ScheduleStore.Stored stored(String cron) {
+    private static ScheduleStore.Stored stored(String name, String cron) {
         byte[] fields = MessageProperties.format(
                 Map.of("cron", cron, "form", "quartz", "timeZone", "UTC", "topic", "t", "body", "eA=="));
-        return ScheduleStore.Stored.startingAt(new String(fields, UTF_8), CLOCK.time());
+        return ScheduleStore.Stored.startingAt(
+                new ScheduleDefinitionText().parse(List.of(name), new String(fields, UTF_8)), CLOCK.time());
     }
 }

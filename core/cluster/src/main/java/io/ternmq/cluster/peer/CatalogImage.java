@@ -1,6 +1,7 @@
 package io.ternmq.cluster.peer;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
@@ -11,6 +12,7 @@ import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.state.StateSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -40,6 +42,7 @@ public final class CatalogImage {
     private final List<Topic> topics;
     private final List<GroupConfig> groups;
     private final Map<SettingKey, String> settings;
+    private final StateTable table = new StateTable();
 
     private CatalogImage(Catalog catalog) {
         this.level = catalog.featureLevel();
@@ -48,6 +51,7 @@ public final class CatalogImage {
         this.topics = List.copyOf(catalog.topics());
         this.groups = List.copyOf(catalog.groups());
         this.settings = new HashMap<>(catalog.settings());
+        catalog.table().forEach(table::apply);
     }
 
     static CatalogImage of(Catalog catalog) {
@@ -65,9 +69,7 @@ public final class CatalogImage {
         topics.forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
         out.intValue(groups.size());
         groups.forEach(group -> new GroupPut(group).encode(out));
-        out.intValue(settings.size());
-        settings.forEach(
-                (key, value) -> out.string(key.namespace()).string(key.key()).string(value));
+        StateSnapshot.write(settings, table, out);
         byte[] image = new byte[out.length()];
         out.buffer().getBytes(0, image);
         return image;
@@ -92,14 +94,21 @@ public final class CatalogImage {
         applyDeletions(in, target.deletedGroups(), target::groupDeleted);
         List<TopicPut> topics = read(in, TopicPut::decode);
         List<GroupPut> groups = read(in, GroupPut::decode);
-        List<SettingPut> settings =
-                read(in, item -> new SettingPut(new SettingKey(item.string(), item.string()), item.string()));
+        List<SettingPut> settings = new ArrayList<>();
+        var rows = new StateTable();
+        StateSnapshot.read(in, settings::add, row -> rows.apply(row.id(), row.value()));
         settings.stream()
                 .filter(setting -> Catalog.precedesTopics(setting.key()))
                 .forEach(setting -> target.publishSetting(setting.key(), setting.value()));
         applyTopics(topics, target);
         applyGroups(groups, target);
         applySettings(settings, target);
+        rows.forEach(target::publishState);
+        target.table().forEach((id, value) -> {
+            if (rows.value(id) == null) {
+                target.publishState(id, null);
+            }
+        });
     }
 
     private static <T> List<T> read(RecordInput in, Function<RecordInput, T> item) {

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class CatalogPagesTest {
-    private static final SettingKey USER = new SettingKey(SettingKey.ACCOUNTS, "eve");
+    private static final SettingKey USER = new SettingKey("users", "eve");
 
     private final Catalog catalog = new Catalog();
     private final CatalogPages pages = new CatalogPages(() -> catalog, new Observers(() -> 0));

@@ -18,6 +18,7 @@ import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.record.SettingPut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +72,7 @@ final class StoredReplica implements ShardHost {
     void apply(CommitLog log, int count, String history) throws IOException {
         AppliedIndexTracker tracker = tracker();
         for (int i = 0; i < count; i++) {
-            OfflineSettings.put(log, new SettingKey(SettingKey.BACKUP, "key"), history.repeat(1_000));
+            OfflineSettings.append(log, new SettingPut(new SettingKey("test-filler", "key"), history.repeat(1_000)));
         }
         tracker.persist(
                 new AppliedIndex(1, tracker.flushed().index() + count, log.end().position()));

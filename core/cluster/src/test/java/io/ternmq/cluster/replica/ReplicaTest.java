@@ -8,6 +8,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.OfflineSettings;
+import io.ternmq.shard.record.SettingPut;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
@@ -56,7 +57,7 @@ class ReplicaTest {
         var node = new SimulatedNode(0, 1, new SimulatedOrder(new Random(1)), new TurnedClock(1_700_000_000_000L));
         var source = new SimulatedNode(1, 1, new SimulatedOrder(new Random(1)), new TurnedClock(1_700_000_000_000L));
         CommitLog log = Objects.requireNonNull(source.replica().log());
-        OfflineSettings.put(log, new SettingKey(SettingKey.BACKUP, "key"), "value");
+        OfflineSettings.append(log, new SettingPut(new SettingKey("test-filler", "key"), "value"));
         ByteBuffer batch = ByteBuffer.allocate(
                         Replica.FRAME_HEADER_BYTES + (int) log.end().position())
                 .putLong(TERM);

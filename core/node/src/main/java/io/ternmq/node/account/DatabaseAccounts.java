@@ -18,7 +18,7 @@ public final class DatabaseAccounts {
     public DatabaseAccounts(
             SettingStore store, AccessMode mode, SecretKeys keys, PasswordHashing hashing, EpochClock clock) {
         this.store = store;
-        this.authentication = new Authentication(store.committed()::get, clock);
+        this.authentication = new Authentication(store::committed, clock);
         authentication.configure(mode, keys, hashing);
     }
 

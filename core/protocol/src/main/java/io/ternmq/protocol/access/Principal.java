@@ -4,9 +4,9 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,8 +49,8 @@ public final class Principal {
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
 
-    /** The catalog key and the expiry of the token that a principal logged in with. */
-    public record TokenLogin(SettingKey key, long expiresMs) {}
+    /** The key and the expiry of the token that a principal logged in with. */
+    public record TokenLogin(StateId key, long expiresMs) {}
 
     public Principal(String name, long createdMs, Role role, List<Grant> grants) {
         this.name = name;

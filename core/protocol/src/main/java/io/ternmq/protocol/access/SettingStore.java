@@ -1,23 +1,21 @@
 package io.ternmq.protocol.access;
 
-import io.ternmq.protocol.naming.SettingKey;
-import java.util.Map;
-import java.util.function.BiConsumer;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Stores users, tokens and alerts, in the metadata shard's log or in a database. Changes block until they are durable
+ * Stores the server's own state, in the metadata shard's log or in a database. Changes block until they are durable
  * and visible in {@link #committed}, and throw {@link io.ternmq.protocol.request.RejectedException}.
  */
 public interface SettingStore {
 
     /** Returns a live, read-only view. */
-    Map<SettingKey, String> committed();
+    StateTable committed();
 
-    void put(SettingKey key, String value);
+    <V> void put(StateKey<V> key, V value);
 
-    void delete(SettingKey key);
+    void delete(StateKey<?> key);
 
     /** Runs the function and applies its edits atomically. It may run on another thread, and more than once. */
     <T> T change(Function<Edit, T> rule);
@@ -25,10 +23,7 @@ public interface SettingStore {
     /** One atomic change. A read through this object may not see the writes made through it. */
     interface Edit {
 
-        @Nullable
-        String get(SettingKey key);
-
-        void forEach(BiConsumer<SettingKey, String> action);
+        StateTable table();
 
         /** Returns whether no more keys can be added. */
         default boolean isFull() {
@@ -38,9 +33,9 @@ public interface SettingStore {
         /** Rejects the change if the disk is full. */
         default void requireSpace() {}
 
-        void put(SettingKey key, String value);
+        <V> void put(StateKey<V> key, V value);
 
-        void delete(SettingKey key);
+        void delete(StateKey<?> key);
 
         long nowMs();
     }

@@ -3,12 +3,14 @@ package io.ternmq.shard.catalog;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,15 +19,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's committed topics, groups and key-value settings. Only the shard thread publishes, after the commit; any
- * thread may read without blocking.
+ * A shard's committed topics, groups, key-value settings and state table. Only the shard thread publishes, after the
+ * commit; any thread may read without blocking.
  */
 public final class Catalog {
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, GroupConfig> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<SettingKey, String> settings = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<SettingKey, String> shardSettings = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<String, Map<SettingKey, String>> memberRows = new ConcurrentHashMap<>();
+    private final StateTable table = new StateTable();
     private final PartitionMaps partitionMaps = new PartitionMaps();
     private final AtomicLong version = new AtomicLong();
     private final AtomicLong settingsVersion = new AtomicLong();
@@ -140,26 +141,15 @@ public final class Catalog {
         return Collections.unmodifiableMap(settings);
     }
 
-    /** Returns a live, read-only view of the few settings in {@link Deletion#NAMESPACE}. */
-    public Map<SettingKey, String> shardSettings() {
-        return Collections.unmodifiableMap(shardSettings);
-    }
-
-    /** Returns the groups that have {@linkplain GroupRows#memberKey member rows}, as a live view. */
-    public Set<String> groupsWithMemberRows() {
-        return Collections.unmodifiableSet(memberRows.keySet());
-    }
-
-    /** Returns the values of the group's {@linkplain GroupRows#memberKey member rows}, as a live view. */
-    public Collection<String> memberRows(String group) {
-        return Collections.unmodifiableCollection(
-                memberRows.getOrDefault(group, Map.of()).values());
+    /** Returns the server's own state, for reading. It lacks the metadata of offsets. */
+    public StateTable table() {
+        return table;
     }
 
     /** Returns the log position of the latest deletion of a topic of this name, or -1. It survives a restart. */
     public long topicDeletedAt(String name) {
-        String stored = settings.get(new SettingKey(SettingKey.DELETED_TOPICS, name));
-        return Math.max(stored == null ? -1 : Long.parseLong(stored), deletedTopics.positionOf(name));
+
+        return Math.max(table.getOrDefault(Deletion.TOPIC_POSITIONS.key(name), -1L), deletedTopics.positionOf(name));
     }
 
     /**
@@ -180,7 +170,7 @@ public final class Catalog {
         return version.get();
     }
 
-    /** Returns a counter that changes whenever a setting changes. */
+    /** Returns a counter that changes whenever a setting or the state table changes. */
     public long settingsVersion() {
         return settingsVersion.get();
     }
@@ -208,18 +198,16 @@ public final class Catalog {
         version.incrementAndGet();
     }
 
+    /** Publishes a row of the state table; null removes it. Shard thread only. */
+    public void publishState(StateId id, @Nullable StateValue value) {
+        table.apply(id, value);
+        settingsVersion.incrementAndGet();
+    }
+
     /** Publishes a setting; null removes it. Shard thread only. */
     public void publishSetting(SettingKey key, @Nullable String value) {
         put(settings, key, value);
-        if (key.namespace().equals(Deletion.NAMESPACE)) {
-            put(shardSettings, key, value);
-        } else if (GroupRows.isMember(key)) {
-            memberRows.compute(GroupRows.group(key), (group, known) -> {
-                Map<SettingKey, String> rows = known == null ? new ConcurrentHashMap<>() : known;
-                put(rows, key, value);
-                return rows.isEmpty() ? null : rows;
-            });
-        } else if (precedesTopics(key)) {
+        if (precedesTopics(key)) {
             partitionMaps.publish(key, value);
             version.incrementAndGet();
         }

@@ -5,12 +5,15 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.state.StateWrite;
 import java.util.Objects;
 
 /** The execution context of a command: the state it reads and the sink for its records. Shard thread only. */
@@ -105,6 +108,24 @@ public interface Decision {
 
     /** Appends a state change to the log and applies it. */
     void append(ControlRecord record);
+
+    /** Sets a row of the state table, unless it had this value before the command. Checks no limit. */
+    default <V> void put(StateKey<V> key, V value) {
+        put(new StateWrite(state(), key, value));
+    }
+
+    default void put(StateWrite write) {
+        if (write.isChange()) {
+            append(write.record());
+        }
+    }
+
+    /** Deletes a row of the state table, if it existed before the command. */
+    default void delete(StateKey<?> key) {
+        if (state().table().contains(key)) {
+            append(LegacyState.delete(key.id(), featureLevel()));
+        }
+    }
 
     /** Returns the log position of the control record that was appended last. */
     long lastRecordPosition();

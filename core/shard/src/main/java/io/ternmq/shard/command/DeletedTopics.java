@@ -4,37 +4,36 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.state.ShardState;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells what belonged to a deleted topic from what belongs to a later topic of the same name. Records name their topic,
  * so the log position of the deletion separates the two. That holds as long as nothing of the deleted topic is copied
  * to a later position, so whatever copies a message asks this class first.
- *
- * @param settings looks up a setting of the shard
  */
-public record DeletedTopics(Function<SettingKey, @Nullable String> settings) {
+public record DeletedTopics(StateTable table) {
     /** Shard thread only. */
     public static DeletedTopics of(ShardState state) {
-        return new DeletedTopics(state.settings()::get);
+        return new DeletedTopics(state.table());
     }
 
     /** Thread-safe. */
     public static DeletedTopics of(Catalog catalog) {
-        return new DeletedTopics(catalog::setting);
+        return new DeletedTopics(catalog.table());
     }
 
-    static SettingKey key(String topic) {
-        return new SettingKey(SettingKey.DELETED_TOPICS, topic);
+    static StateKey<Long> key(String topic) {
+        return Deletion.TOPIC_POSITIONS.key(topic);
     }
 
     public boolean wasDeletedAfter(@Nullable String topic, long position) {
-        String deletedAt = topic == null ? null : settings.apply(key(topic));
-        return deletedAt != null && position < Long.parseLong(deletedAt);
+        Long deletedAt = topic == null ? null : table.get(key(topic));
+        return deletedAt != null && position < deletedAt;
     }
 
     /** Returns whether a record is a message of a deleted topic, waits for one, or is a retry of such a message. */

@@ -64,7 +64,7 @@ public final class FenceChanges {
     }
 
     private static boolean definesTopic(Decision decision, Topic topic) {
-        return Names.isShardedTopic(topic.name()) && decision.state().settings().get(Deletion.APPLIED_VERSION) == null;
+        return Names.isShardedTopic(topic.name()) && !decision.state().table().contains(Deletion.APPLIED_VERSION);
     }
 
     /** Makes the given epoch the topic's current one. It can be lower only after a restore or a rescue. */

@@ -1,11 +1,13 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Attributes;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -25,6 +27,7 @@ import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.Settings;
+import io.ternmq.shard.state.StateWrite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +45,6 @@ public final class StateCommands {
      * The maximum bytes of the records written for one offset, including the record that deletes the queue's leases.
      */
     private static final int OFFSET_BYTES = 1_024;
-
-    /** Prefix of internal settings, such as those for alerts and redrives. */
-    private static final String INTERNAL_NAMESPACE_PREFIX = "TERN_";
 
     private StateCommands() {}
 
@@ -257,13 +257,35 @@ public final class StateCommands {
         decision.state().settings().decidePut(key, value).ifPresent(record -> append(decision, record));
     }
 
-    /** Returns the rule that sets a key-value setting atomically with a message. */
-    public static AppendRule withSetting(SettingKey key, String value) {
+    /** Sets a row of the state table, within its limits and the memory budget. The result is the value. */
+    public static <V> Command put(StateKey<V> key, V value, Outcome<V> outcome) {
+        return StateCommand.write(outcome, d -> {
+            put(d, key, value);
+            return value;
+        });
+    }
+
+    /** Sets a row of the state table as part of another command, within its limits and the memory budget. */
+    public static <V> void put(Decision decision, StateKey<V> key, V value) {
+        var write = new StateWrite(decision.state(), key, value);
+        admit(decision, write);
+        if (write.isChange()) {
+            append(decision, write.record());
+        }
+    }
+
+    private static void admit(Decision decision, StateWrite write) {
+        write.requireCapacity(false);
+        decision.requireHeadroom(MemoryUse.METADATA, write.growthBytes());
+    }
+
+    /** Returns the rule that sets a row of the state table atomically with a message. */
+    public static <V> AppendRule withState(StateKey<V> key, V value) {
         return new AppendRule() {
             @Override
             public boolean admits(Command command, Decision decision) {
                 try {
-                    admitSetting(decision, key, value);
+                    admit(decision, new StateWrite(decision.state(), key, value));
                     return true;
                 } catch (RejectedException rejection) {
                     command.reject(rejection.errorCode(), rejection.detail());
@@ -273,7 +295,7 @@ public final class StateCommands {
 
             @Override
             public void appended(EncodedMessage message, Decision decision) {
-                decision.state().settings().decidePut(key, value).ifPresent(decision::append);
+                decision.put(key, value);
             }
         };
     }
@@ -284,7 +306,7 @@ public final class StateCommands {
         if (problem != null) {
             throw new RejectedException(ErrorCode.BUSY, problem);
         }
-        if (key.namespace().startsWith(INTERNAL_NAMESPACE_PREFIX)) {
+        if (LegacyKeys.isReserved(key.namespace())) {
             decision.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
         } else {
             decision.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
@@ -458,7 +480,7 @@ public final class StateCommands {
 
     /** A shard that has not applied a deletion yet would accept messages or offsets for the successor, and lose them. */
     private static void rejectIfBeingDeleted(Decision decision, Deletion.Kind kind, String name) {
-        if (decision.state().settings().get(kind.tombstone(name)) != null) {
+        if (decision.state().table().contains(kind.tombstone(name))) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "the " + (kind == Deletion.Kind.TOPIC ? "topic" : "group") + " '" + name

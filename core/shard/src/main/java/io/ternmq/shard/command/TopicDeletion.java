@@ -1,35 +1,40 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.legacy.RetentionUntilText;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.state.DelayCursors;
 import io.ternmq.shard.state.ShardState;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Decides the records of a topic's deletion. What the deletion leaves to later work is stored in ordinary settings, so
- * that work survives a failover, and nodes of an older version replicate the records without having to understand them.
+ * Decides the records of a topic's deletion. What the deletion leaves to later work is stored in the log, so that
+ * work survives a failover.
  */
 public final class TopicDeletion {
     /** The number of names whose {@linkplain DeletedTopics deletion is remembered}; the oldest is forgotten first. */
     public static final int REMEMBERED_MAX = 10_000;
 
     /** Exists while timers and half messages stored before the log position in its value may have lost their topic. */
-    public static final SettingKey SWEEP_BEFORE = new SettingKey(SettingKey.RETENTION, "sweep-before");
+    public static final StateKey<Long> SWEEP_BEFORE =
+            StateType.of(StateKind.SWEEP_BEFORE, Long.class).key();
 
     /** Exists while per-topic retention is active, which also frees the space of purged and deleted topics. */
-    public static final SettingKey RETENTION_UNTIL = new SettingKey(SettingKey.RETENTION, "until");
+    public static final StateKey<Long> RETENTION_UNTIL = StateType.of(
+                    StateKind.RETENTION_UNTIL, Long.class, new RetentionUntilText())
+            .key();
 
     /** The value of {@link #RETENTION_UNTIL} until retention has chosen the position at which it ends. */
-    public static final String OPEN = "open";
+    public static final long OPEN = Long.MAX_VALUE;
 
     private TopicDeletion() {}
 
@@ -54,12 +59,12 @@ public final class TopicDeletion {
         decision.append(deleted);
         long position = decision.lastRecordPosition();
         forgetOldest(decision, DeletedTopics.key(deleted.topic()));
-        decision.append(new SettingPut(DeletedTopics.key(deleted.topic()), Long.toString(position)));
+        decision.put(DeletedTopics.key(deleted.topic()), position);
         if (mayHaveWaiting) {
-            decision.append(new SettingPut(SWEEP_BEFORE, Long.toString(position)));
+            decision.put(SWEEP_BEFORE, position);
         }
         if (mayHaveMessages) {
-            state.settings().decidePut(RETENTION_UNTIL, OPEN).ifPresent(decision::append);
+            decision.put(RETENTION_UNTIL, OPEN);
         }
         return position;
     }
@@ -72,12 +77,12 @@ public final class TopicDeletion {
                                 > decision.state().delayCursors().next(level));
     }
 
-    private static void forgetOldest(Decision decision, SettingKey added) {
-        Map<SettingKey, String> remembered = decision.state().settings().deletedTopics();
-        if (remembered.size() >= REMEMBERED_MAX && !remembered.containsKey(added)) {
-            remembered.entrySet().stream()
-                    .min(Comparator.comparingLong(entry -> Long.parseLong(entry.getValue())))
-                    .ifPresent(oldest -> decision.append(new SettingDeleted(oldest.getKey())));
+    private static void forgetOldest(Decision decision, StateKey<Long> added) {
+        StateTable table = decision.state().table();
+        if (table.count(Deletion.TOPIC_POSITIONS) >= REMEMBERED_MAX && !table.contains(added)) {
+            table.keys(Deletion.TOPIC_POSITIONS).stream()
+                    .min(Comparator.comparingLong(key -> table.getOrDefault(key, 0L)))
+                    .ifPresent(decision::delete);
         }
     }
 }

@@ -1,6 +1,10 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.legacy.LegacyFlag;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.lease.Lane.LaneKey;
 import io.ternmq.shard.state.Settings;
@@ -9,15 +13,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Persists the active canary lanes within a second of a change, as one setting per lane. After a restart the lanes are
+ * Persists the active canary lanes within a second of a change, as one row per lane. After a restart the lanes are
  * restored, so that their messages wait while their consumers reconnect. Shard thread only.
  */
-final class LaneStore {
-    private static final String NAMESPACE = "TERN_LANES";
-    private static final String OPEN = "open";
-    private static final char SEPARATOR = ' ';
+public final class LaneStore {
+    /** The open lanes, by group, topic and lane. */
+    public static final StateType<Boolean> LANES = StateType.of(StateKind.LANE, Boolean.class, new LegacyFlag("open"));
 
     private final Set<LaneKey> changed = new LinkedHashSet<>();
+
+    LaneStore() {}
 
     void changed(LaneKey lane) {
         changed.add(lane);
@@ -30,23 +35,21 @@ final class LaneStore {
     void persist(Lanes lanes, Decision decision) {
         Settings settings = decision.state().settings();
         for (LaneKey lane : changed) {
-            SettingKey key =
-                    new SettingKey(NAMESPACE, lane.group() + SEPARATOR + lane.topic() + SEPARATOR + lane.lane());
+            StateKey<Boolean> key = LANES.key(lane.group(), lane.topic(), lane.lane());
             if (!lanes.isAlive(lane.group(), lane.topic(), lane.lane())) {
-                settings.decideDelete(key).ifPresent(decision::append);
+                decision.delete(key);
             } else if (!settings.isFull()) {
-                settings.decidePut(key, OPEN).ifPresent(decision::append);
+                decision.put(key, true);
             }
         }
         changed.clear();
     }
 
-    static void forEach(Settings settings, Consumer<LaneKey> action) {
-        settings.forEach((key, value) -> {
-            String[] names = key.key().split(String.valueOf(SEPARATOR), 3);
-            if (key.namespace().equals(NAMESPACE) && names.length == 3 && !names[2].isEmpty()) {
-                action.accept(new LaneKey(names[0], names[1], names[2]));
+    static void forEach(StateTable table, Consumer<LaneKey> action) {
+        for (StateKey<Boolean> key : table.keys(LANES)) {
+            if (!key.name(2).isEmpty()) {
+                action.accept(new LaneKey(key.name(0), key.name(1), key.name(2)));
             }
-        });
+        }
     }
 }

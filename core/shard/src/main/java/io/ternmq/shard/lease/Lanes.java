@@ -1,10 +1,10 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.lease.Lane.LaneKey;
-import io.ternmq.shard.state.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +111,8 @@ final class Lanes {
     }
 
     /** Reopens the persisted lanes after a restart, for one inactivity timeout. */
-    void restore(Settings settings, long nowMs) {
-        LaneStore.forEach(settings, key -> {
+    void restore(StateTable table, long nowMs) {
+        LaneStore.forEach(table, key -> {
             LaneMembership unused = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
         });
     }

@@ -385,7 +385,7 @@ public final class Leases {
 
     /** Restores the persisted state. Call before the first iteration. */
     public void begin(long nowMs) {
-        lanes.restore(state.settings(), nowMs);
+        lanes.restore(state.table(), nowMs);
         state.leases().forEach(persisted -> topics.restore(persisted, state, nowMs));
     }
 

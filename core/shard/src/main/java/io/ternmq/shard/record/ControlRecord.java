@@ -19,6 +19,7 @@ public sealed interface ControlRecord
                 QueuesTrimmed,
                 SettingPut,
                 SettingDeleted,
+                StateChanged,
                 HalfMessageChange,
                 TimerRecord,
                 LeaseRecord,
@@ -51,6 +52,7 @@ public sealed interface ControlRecord
             case QueuesTrimmed.KIND -> QueuesTrimmed.decode(in);
             case SettingPut.KIND -> new SettingPut(SettingPut.decodeKey(in), in.string());
             case SettingDeleted.KIND -> new SettingDeleted(SettingPut.decodeKey(in));
+            case StateChanged.KIND -> StateChanged.decode(in);
             case LeasesNoted.KIND -> LeasesNoted.decode(in);
             case HandOutMarked.KIND -> HandOutMarked.decode(in);
             case LeasesForgotten.KIND -> LeasesForgotten.decode(in);

@@ -4,6 +4,7 @@ import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads what {@link RecordOutput} wrote. Every length is checked against the remaining bytes, so corrupt input causes
@@ -18,6 +19,17 @@ public final class RecordInput {
         this.buffer = buffer;
         this.index = index;
         this.end = index + length;
+    }
+
+    public RecordInput(byte[] bytes) {
+        this(new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    /** Reads all remaining bytes. */
+    public byte[] rest() {
+        byte[] value = new byte[end - index];
+        buffer.getBytes(advance(value.length), value);
+        return value;
     }
 
     public boolean isAtEnd() {

@@ -2,6 +2,7 @@ package io.ternmq.shard.record;
 
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
@@ -37,6 +38,10 @@ public final class RecordOutput {
     /** Returns the written bytes, from index 0 to {@link #length()}; valid until the next write. */
     public DirectBuffer buffer() {
         return buffer;
+    }
+
+    public byte[] toBytes() {
+        return Arrays.copyOf(buffer.byteArray(), length);
     }
 
     public int length() {

@@ -1,6 +1,8 @@
 package io.ternmq.shard.record;
 
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateId;
 
 /** Sets a key-value setting. */
 public record SettingPut(SettingKey key, String value) implements ControlRecord {
@@ -19,8 +21,9 @@ public record SettingPut(SettingKey key, String value) implements ControlRecord 
     /** Hides secret values. */
     @Override
     public String toString() {
+        StateId id = LegacyKeys.idOf(key);
         return "SettingPut[key=" + key + ", value="
-                + (key.isSecret() ? "(" + value.length() + " characters, not shown)" : value) + "]";
+                + (id != null && id.kind().isSecret() ? "(" + value.length() + " characters, not shown)" : value) + "]";
     }
 
     static RecordOutput encodeKey(SettingKey key, RecordOutput out) {

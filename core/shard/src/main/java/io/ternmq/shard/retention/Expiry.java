@@ -6,15 +6,13 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.record.QueuesTrimmed;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
@@ -46,12 +44,12 @@ public final class Expiry {
     static final long SPARE_BYTES = 4_096;
 
     /**
-     * A setting that exists while per-topic retention is active. Its value is either {@value #OPEN} or a log position.
+     * A row that exists while per-topic retention is active. Its value is either {@link #OPEN} or a log position.
      * Per-topic retention ends once the log has been trimmed to that position.
      */
-    private static final SettingKey UNTIL = TopicDeletion.RETENTION_UNTIL;
+    private static final StateKey<Long> UNTIL = TopicDeletion.RETENTION_UNTIL;
 
-    private static final String OPEN = TopicDeletion.OPEN;
+    private static final long OPEN = TopicDeletion.OPEN;
     private static final long INTERVAL_MS = 10_000;
     private static final long PAUSE_MS = 10;
     private static final long PEER_WAIT_MS = 5_000;
@@ -146,11 +144,11 @@ public final class Expiry {
      * messages that must outlive their segment.
      */
     public boolean isActive() {
-        return isNeeded() || state.settings().get(UNTIL) != null;
+        return isNeeded() || state.table().contains(UNTIL);
     }
 
     static void activate(Decision decision) {
-        decision.state().settings().decidePut(UNTIL, OPEN).ifPresent(decision::append);
+        decision.put(UNTIL, OPEN);
     }
 
     /** Runs one step of the pending survey on the log's background thread, and returns whether there was one. */
@@ -437,16 +435,16 @@ public final class Expiry {
      * far has been trimmed.
      */
     private void updateActivity(Decision decision) {
-        String until = state.settings().get(UNTIL);
+        Long until = state.table().get(UNTIL);
         if (!decision.hasSpace(Decision.RECORDS_BYTES)) {
             return;
         }
         if (isNeeded()) {
             activate(decision);
-        } else if (OPEN.equals(until)) {
-            decision.append(new SettingPut(UNTIL, Long.toString(log.endPosition())));
-        } else if (until != null && log.startPosition() >= Long.parseLong(until)) {
-            decision.append(new SettingDeleted(UNTIL));
+        } else if (until != null && until == OPEN) {
+            decision.put(UNTIL, log.endPosition());
+        } else if (until != null && log.startPosition() >= until) {
+            decision.delete(UNTIL);
         }
     }
 }

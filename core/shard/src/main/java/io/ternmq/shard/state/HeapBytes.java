@@ -2,6 +2,8 @@ package io.ternmq.shard.state;
 
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
@@ -61,7 +63,7 @@ public final class HeapBytes {
                 ? custom.delaysMs().size()
                 : 0;
         // Internal groups are few and must be available even when the budget is exhausted.
-        boolean isInternal = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
+        boolean isInternal = Names.isSystemGroup(group.name()) || group.name().equals(Names.MQTT_GROUP);
         return (isInternal ? 0 : GROUP + 4L * group.name().length())
                 + of(group.attributes())
                 + 4L * Long.BYTES * delays;
@@ -79,6 +81,22 @@ public final class HeapBytes {
     /** Returns an upper bound of the setting's size in a checkpoint; 0 if the value is null. */
     static long storedBytes(SettingKey key, @Nullable String value) {
         return value == null ? 0 : 3L * Integer.BYTES + ofText(key.namespace()) + ofText(key.key()) + ofText(value);
+    }
+
+    static long ofRow(StateId id, @Nullable StateValue value) {
+        return value == null ? 0 : SETTING + SETTING_COPIES * storedBytes(id, value);
+    }
+
+    /** Returns about the row's size in a checkpoint; 0 if the value is null. */
+    static long storedBytes(StateId id, @Nullable StateValue value) {
+        if (value == null) {
+            return 0;
+        }
+        long bytes = 5L * Integer.BYTES + value.bytes().length;
+        for (String name : id.names()) {
+            bytes += Integer.BYTES + ofText(name);
+        }
+        return bytes;
     }
 
     /** Returns the estimate for a group's entry in the offset table, or for a topic's entry within a group. */

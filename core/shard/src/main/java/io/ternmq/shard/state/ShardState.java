@@ -1,10 +1,13 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.GroupRows;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.DelayCursorMoved;
 import io.ternmq.shard.record.FeatureLevelRaised;
@@ -25,6 +28,7 @@ import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TimerRecord;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
@@ -70,6 +74,7 @@ public final class ShardState {
     private final Set<String> changedTopics = new HashSet<>();
     private final Set<String> changedGroups = new HashSet<>();
     private final Set<SettingKey> changedSettings = new HashSet<>();
+    private final Set<StateId> changedRows = new HashSet<>();
     private final Map<String, Long> deletedTopics = new LinkedHashMap<>();
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
@@ -101,6 +106,11 @@ public final class ShardState {
 
     public Settings settings() {
         return settings;
+    }
+
+    /** Returns the server's own state, for reading. */
+    public StateTable table() {
+        return settings.table();
     }
 
     public HalfMessages halfMessages() {
@@ -166,8 +176,8 @@ public final class ShardState {
 
     /** Applies the record stored at the given log position. */
     public void apply(ControlRecord record, long position) {
-        for (SettingKey ended : settings.endedBy(record)) {
-            applySingleSlice(new SettingDeleted(ended), position);
+        for (StateId ended : GroupRows.endedBy(record, table())) {
+            applySingleSlice(new StateChanged(ended, null), position);
         }
         if (record instanceof TopicPut put) {
             apply(put, position);
@@ -217,7 +227,7 @@ public final class ShardState {
                 apply(change);
             }
         } else {
-            applySingleSlice(record, position);
+            applySingleSlice(LegacyState.read(record), position);
         }
     }
 
@@ -255,7 +265,7 @@ public final class ShardState {
      */
     public void publish(Catalog catalog, long position) {
         catalog.publishFeatureLevel(featureLevel);
-        if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty()) {
+        if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty() && changedRows.isEmpty()) {
             catalog.advanceTo(position);
         } else {
             catalog.publish(position, () -> publishChanges(catalog));
@@ -281,6 +291,10 @@ public final class ShardState {
         if (!changedSettings.isEmpty()) {
             changedSettings.forEach(key -> catalog.publishSetting(key, settings.get(key)));
             changedSettings.clear();
+        }
+        if (!changedRows.isEmpty()) {
+            changedRows.forEach(id -> catalog.publishState(id, table().value(id)));
+            changedRows.clear();
         }
     }
 
@@ -349,7 +363,8 @@ public final class ShardState {
     public void markAllChanged() {
         topics.forEach(topic -> changedTopics.add(topic.name()));
         groups.forEach(group -> changedGroups.add(group.name()));
-        settings.forEach((key, value) -> markChanged(key));
+        settings.forEach((key, value) -> changedSettings.add(key));
+        table().forEach((id, value) -> markChanged(id));
     }
 
     private void apply(TopicPut put, long position) {
@@ -402,18 +417,21 @@ public final class ShardState {
         } else if (position >= stamps[SETTING_SLICE]) {
             if (record instanceof SettingPut put) {
                 settings.apply(put);
-                markChanged(put.key());
+                changedSettings.add(put.key());
             } else if (record instanceof SettingDeleted deleted) {
                 settings.apply(deleted);
-                markChanged(deleted.key());
+                changedSettings.add(deleted.key());
+            } else if (record instanceof StateChanged change) {
+                settings.apply(change);
+                markChanged(change.id());
             }
         }
     }
 
     /** The metadata of offsets changes with every commit, and like the offsets it is not part of the catalog. */
-    private void markChanged(SettingKey key) {
-        if (!GroupRows.isOffset(key, "")) {
-            changedSettings.add(key);
+    private void markChanged(StateId id) {
+        if (id.kind() != StateKind.OFFSET_METADATA) {
+            changedRows.add(id);
         }
     }
 

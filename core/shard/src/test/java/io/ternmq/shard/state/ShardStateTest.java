@@ -2,10 +2,11 @@ package io.ternmq.shard.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.GroupRows;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.CommittedOffset;
@@ -27,6 +28,7 @@ import io.ternmq.shard.record.SettingPut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -37,20 +39,20 @@ class ShardStateTest {
     @Test
     void theRowsOfAGroupEndWithWhatTheyDescribe() {
         fixture.putTopic("orders", 2);
-        SettingKey member = GroupRows.memberKey("billing", "a orders b");
-        SettingKey first = GroupRows.offsetKey("billing", "orders", 0);
-        SettingKey second = GroupRows.offsetKey("billing", "orders", 1);
-        SettingKey other = GroupRows.offsetKey("billing", "orders2", 0);
+        SettingKey member = memberKey("billing", "a orders b");
+        SettingKey first = offsetKey("billing", "orders", 0);
+        SettingKey second = offsetKey("billing", "orders", 1);
+        SettingKey other = offsetKey("billing", "orders2", 0);
         List.of(member, first, second, other).forEach(key -> fixture.apply(new SettingPut(key, "row")));
 
         fixture.commit("billing", "orders", 0, 5);
-        assertThat(fixture.state.settings().ofGroup("billing")).containsOnly(member, second, other);
+        assertThat(ofGroup(fixture.state, "billing")).containsOnly(member, second, other);
         fixture.deleteTopic("orders");
-        assertThat(fixture.state.settings().ofGroup("billing")).containsOnly(member, other);
+        assertThat(ofGroup(fixture.state, "billing")).containsOnly(member, other);
         fixture.apply(new GroupDeleted("billing"));
-        assertThat(fixture.state.settings().ofGroup("billing")).containsOnly(other);
+        assertThat(ofGroup(fixture.state, "billing")).containsOnly(other);
         fixture.apply(new OffsetsDeleted("billing", ""));
-        assertThat(fixture.state.settings().ofGroup("billing")).isEmpty();
+        assertThat(ofGroup(fixture.state, "billing")).isEmpty();
     }
 
     @Test
@@ -172,9 +174,7 @@ class ShardStateTest {
             String group = "group-" + random.nextInt(6);
             if (random.nextInt(3) == 0) {
                 apply(new SettingPut(
-                        random.nextBoolean()
-                                ? GroupRows.memberKey(group, topic)
-                                : GroupRows.offsetKey(group, topic, random.nextInt(5)),
+                        random.nextBoolean() ? memberKey(group, topic) : offsetKey(group, topic, random.nextInt(5)),
                         "row"));
             }
             switch (random.nextInt(13)) {
@@ -232,7 +232,7 @@ class ShardStateTest {
             for (int g = 0; g < 6; g++) {
                 String group = "group-" + g;
                 parts.add("group " + state.groups().get(group));
-                state.settings().ofGroup(group).stream()
+                ofGroup(state, group).stream()
                         .map(SettingKey::toString)
                         .sorted()
                         .forEach(parts::add);
@@ -270,5 +270,20 @@ class ShardStateTest {
 
         @Override
         public void trim(long position) {}
+    }
+
+    private static SettingKey memberKey(String group, String id) {
+        return new SettingKey("TERN_GROUP_MEMBER", group + " " + id);
+    }
+
+    private static SettingKey offsetKey(String group, String topic, int queueId) {
+        return new SettingKey("TERN_GROUP_OFFSET", group + " " + topic + " " + queueId);
+    }
+
+    private static List<SettingKey> ofGroup(ShardState state, String group) {
+        return Stream.of(StateKind.GROUP_MEMBER, StateKind.OFFSET_METADATA)
+                .flatMap(kind -> state.table().ids(kind, group).stream())
+                .map(LegacyKeys::keyOf)
+                .toList();
     }
 }

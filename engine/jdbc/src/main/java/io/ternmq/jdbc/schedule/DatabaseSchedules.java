@@ -22,10 +22,13 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.schedule.ScheduleStore;
+import io.ternmq.schedule.legacy.ScheduleDefinitionText;
+import io.ternmq.schedule.legacy.ScheduleProgressText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,9 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
      * non-empty and end with U+0002.
      */
     private static final String SEPARATOR = "\u0002\u0002";
+
+    private static final ScheduleDefinitionText DEFINITION = new ScheduleDefinitionText();
+    private static final ScheduleProgressText PROGRESS = new ScheduleProgressText();
 
     private final Session session;
     private final Dialect dialect;
@@ -152,7 +158,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     }
 
     @Override
-    public Optional<Map<String, Stored>> readIfChanged() {
+    public Optional<Map<String, Supplier<Stored>>> readIfChanged() {
         Map<String, Entry> before = Map.copyOf(known);
         Map<String, Entry> current =
                 isEmpty() ? before : call("reading the schedules", connection -> read(connection, before));
@@ -161,12 +167,14 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         }
         known.clear();
         known.putAll(current);
-        Map<String, Stored> all = new HashMap<>();
+        Map<String, Supplier<Stored>> all = new HashMap<>();
         known.forEach((name, entry) -> {
             int end = entry.value().indexOf(SEPARATOR) + 1;
             all.put(
                     name,
-                    new Stored(entry.value().substring(end + 1), entry.value().substring(0, end)));
+                    () -> new Stored(
+                            DEFINITION.parse(List.of(name), entry.value().substring(end + 1)),
+                            PROGRESS.parse(List.of(name), entry.value().substring(0, end))));
         });
         return Optional.of(all);
     }
@@ -188,7 +196,10 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
      * only the second is added.
      */
     private static Entry entry(String name, Stored schedule) {
-        return new Entry(name, schedule.progress() + SEPARATOR.charAt(1) + schedule.definition(), Entry.newVersion());
+        return new Entry(
+                name,
+                PROGRESS.format(schedule.progress()) + SEPARATOR.charAt(1) + DEFINITION.format(schedule.definition()),
+                Entry.newVersion());
     }
 
     private long knownVersion(String name) {

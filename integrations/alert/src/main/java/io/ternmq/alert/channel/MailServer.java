@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An SMTP server with the sender and recipients. Stored as JSON.
+ * An SMTP server with the sender and recipients.
  *
  * @param user null if the server needs no login
  */

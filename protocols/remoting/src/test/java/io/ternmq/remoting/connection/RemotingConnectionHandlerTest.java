@@ -29,6 +29,7 @@ import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -388,7 +389,7 @@ class RemotingConnectionHandlerTest {
                             exchange.connection().onSent(SENT_COUNT, 0, 0);
                             exchange.succeed();
                         }),
-                new Authentication(key -> null, clock),
+                new Authentication(StateTable::new, clock),
                 complaints);
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override

@@ -7,22 +7,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.EpochClock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Users and alerts in the database, cached in memory. The data that {@link #change} edits is stored as one entry, so
@@ -43,7 +45,7 @@ final class DatabaseSettings implements SettingStore {
 
     private final SharedState state;
     private final EpochClock clock;
-    private final Map<SettingKey, String> cached = new ConcurrentHashMap<>();
+    private final StateTable cached = new StateTable();
     private long stamp;
 
     DatabaseSettings(SharedState state, EpochClock clock) {
@@ -52,8 +54,8 @@ final class DatabaseSettings implements SettingStore {
     }
 
     @Override
-    public Map<SettingKey, String> committed() {
-        return Collections.unmodifiableMap(cached);
+    public StateTable committed() {
+        return cached;
     }
 
     /** Updates the cache from the database. This takes only one SQL statement if nothing has changed. */
@@ -62,9 +64,9 @@ final class DatabaseSettings implements SettingStore {
         if (current == stamp) {
             return;
         }
-        Map<SettingKey, String> stored = EngineFailures.call(this::readAll);
-        cached.putAll(stored);
-        cached.keySet().retainAll(stored.keySet());
+        StateTable stored = tableOf(EngineFailures.call(this::readAll));
+        stored.forEach(cached::apply);
+        cached.forEach((id, value) -> cached.apply(id, stored.value(id)));
         stamp = current;
     }
 
@@ -82,20 +84,21 @@ final class DatabaseSettings implements SettingStore {
     }
 
     @Override
-    public void put(SettingKey key, String value) {
-        update(name(key), before -> Optional.of(value));
+    public <V> void put(StateKey<V> key, V value) {
+        update(name(LegacyKeys.keyOf(key.id())), before -> Optional.of(text(key, value)));
     }
 
     @Override
-    public void delete(SettingKey key) {
-        update(name(key), before -> Optional.empty());
+    public void delete(StateKey<?> key) {
+        update(name(LegacyKeys.keyOf(key.id())), before -> Optional.empty());
     }
 
     @Override
     public <T> T change(Function<Edit, T> rule) {
         List<T> results = new ArrayList<>();
         update(ACCOUNTS, before -> {
-            var edit = new Document(parse(before.orElse("{}")), clock.time());
+            Map<SettingKey, String> values = parse(before.orElse("{}"));
+            var edit = new Document(values, tableOf(values), clock.time());
             results.add(rule.apply(edit));
             String after = format(edit.values);
             int bytes = after.getBytes(StandardCharsets.UTF_8).length;
@@ -113,6 +116,22 @@ final class DatabaseSettings implements SettingStore {
     private void update(String name, UnaryOperator<Optional<String>> change) {
         var unused = EngineFailures.call(() -> state.update(SPACE, name, change));
         refresh();
+    }
+
+    /** A database has no feature level, so it keeps the forms that every released process reads. */
+    private static <V> String text(StateKey<V> key, V value) {
+        return key.type().encode(value, FeatureLevel.V0_1).text();
+    }
+
+    private static StateTable tableOf(Map<SettingKey, String> entries) {
+        var table = new StateTable();
+        entries.forEach((key, text) -> {
+            StateId id = LegacyKeys.idOf(key);
+            if (id != null) {
+                table.apply(id, StateValue.ofText(text));
+            }
+        });
+        return table;
     }
 
     private static String name(SettingKey key) {
@@ -143,26 +162,16 @@ final class DatabaseSettings implements SettingStore {
         return json.toString();
     }
 
-    private record Document(Map<SettingKey, String> values, long nowMs) implements Edit {
+    private record Document(Map<SettingKey, String> values, StateTable table, long nowMs) implements Edit {
 
         @Override
-        public @Nullable String get(SettingKey key) {
-            return values.get(key);
+        public <V> void put(StateKey<V> key, V value) {
+            values.put(LegacyKeys.keyOf(key.id()), text(key, value));
         }
 
         @Override
-        public void forEach(BiConsumer<SettingKey, String> action) {
-            values.forEach(action);
-        }
-
-        @Override
-        public void put(SettingKey key, String value) {
-            values.put(key, value);
-        }
-
-        @Override
-        public void delete(SettingKey key) {
-            values.remove(key);
+        public void delete(StateKey<?> key) {
+            values.remove(LegacyKeys.keyOf(key.id()));
         }
     }
 }

@@ -162,8 +162,8 @@ public record NodeRescue(
             throws IOException {
         try (ShardLog log =
                 ShardLog.open(storage, DiskDirectory.open(DataDirectory.shard(data)), clock, ShardListener.NO_OP)) {
-            if (log.setting(ReplicationFactor.KEY) == null && log.log().readOnlyReason() == null) {
-                OfflineSettings.put(log.log(), ReplicationFactor.KEY, Integer.toString(replicas));
+            if (!log.table().contains(ReplicationFactor.KEY) && log.log().readOnlyReason() == null) {
+                OfflineSettings.put(log, ReplicationFactor.KEY, replicas);
             }
         } finally {
             DirectoryOwner.of(data).takeAll();

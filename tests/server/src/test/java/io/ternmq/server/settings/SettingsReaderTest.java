@@ -3,6 +3,8 @@ package io.ternmq.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +113,9 @@ class SettingsReaderTest {
     @Test
     void aStoredSettingKeepsItsMeaningAcrossVersions() {
         var live = new LiveSettings(reader.settings(), true);
-        live.load(key -> key.equals(LiveSettings.storedKey(ServerSetting.RETENTION_TIME)) ? "30M" : null);
+        var table = new StateTable();
+        table.apply(LiveSettings.storedKey(ServerSetting.RETENTION_TIME).id(), StateValue.ofText("30M"));
+        live.load(table);
 
         assertThat(live.current().get(ServerSetting.RETENTION_TIME)).isEqualTo(30 * 60_000L);
         assertThat(ServerSetting.RETENTION_TIME.type().portable("6mo")).isEqualTo("180d");

@@ -1,4 +1,4 @@
-package io.ternmq.schedule;
+package io.ternmq.schedule.legacy;
 
 import io.ternmq.protocol.message.MessageProperties;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,58 @@
+package io.ternmq.broker.legacy;
+
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
+import io.ternmq.broker.account.Account;
+import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.message.MessageProperties;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A user in the format of message properties. */
+public final class AccountText implements LegacyText<Account> {
+    @Override
+    public String format(Account value) {
+
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("role", value.role().label());
+        fields.put("enabled", Boolean.toString(value.enabled()));
+        fields.put("created", Long.toString(value.createdMs()));
+        if (value.passwordHash() != null) {
+            fields.put("password", value.passwordHash());
+        }
+        if (value.sealedSecret() != null) {
+            fields.put("secret", value.sealedSecret());
+        }
+        // MQTT grants go in a separate field, because older versions cannot parse them but ignore unknown fields.
+        for (Grant grant : value.grants()) {
+            fields.merge(
+                    grant.kind() == Grant.Kind.MQTT ? "mqtt" : "grants",
+                    grant.toString(),
+                    (all, one) -> all + " " + one);
+        }
+        return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Account parse(List<String> names, String text) {
+
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
+        String grants = (fields.getOrDefault("grants", "") + " " + fields.getOrDefault("mqtt", "")).trim();
+        return new Account(
+                names.get(0),
+                Role.parse(Objects.requireNonNull(fields.get("role"))),
+                Boolean.parseBoolean(fields.get("enabled")),
+                fields.get("password"),
+                fields.get("secret"),
+                grants.isEmpty()
+                        ? List.of()
+                        : Arrays.stream(grants.split(" ", -1)).map(Grant::parse).toList(),
+                Long.parseLong(fields.getOrDefault("created", "0")));
+    }
+}

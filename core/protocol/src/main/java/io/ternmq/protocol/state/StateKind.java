@@ -1,0 +1,78 @@
+package io.ternmq.protocol.state;
+
+/** The kinds of the server's own state. The module that owns a kind declares its {@link StateType}. */
+public enum StateKind {
+    ACCOUNT(1),
+    ACCESS_TOKEN(2),
+    HAS_USERS(3),
+    KEY_FINGERPRINT(4),
+    ALERT_RULE(5),
+    ALERT_CHANNEL(6),
+    ALERT_SILENCE(7),
+    NOTIFIED_ALERTS(8),
+
+    GROUP_STATE(10),
+    GROUP_MEMBER(11),
+    OFFSET_METADATA(12),
+    QUEUE_LOCK(13),
+    LANE(14),
+    REQUEST_MODE(15),
+    REDRIVE_MARKS(16),
+
+    SCHEDULE(20),
+    SCHEDULE_PROGRESS(21),
+    LIVE_SETTING(22),
+    REPLICATION_FACTOR(23),
+    CLOCK_JUMPS(24),
+    CLOCK_HISTORY(25),
+    SWEEP_BEFORE(26),
+    RETENTION_UNTIL(27),
+    TOPIC_DELETED_AT(28),
+
+    LAST_BACKUP(30),
+    LAST_OWN_BACKUP(31),
+    BACKUP_ATTEMPTS(32),
+    BACKUP_POSITIONS(33),
+    RESTORE_ID(34),
+    RESTORE_POINT(35),
+    RETENTION_HOLD(36),
+
+    APPLIED_VERSION(40),
+    VERSION_BASE(41),
+    TOPICS_DELETED(42),
+    GROUPS_DELETED(43),
+    DELETING_TOPIC(44),
+    DELETING_GROUP(45),
+    DELETING_GROUP_WITH_OFFSETS(46),
+    DEAD_LETTER_RETENTION_COPIED(47),
+    ;
+
+    private static final StateKind[] ALL = values();
+
+    private final int code;
+
+    StateKind(int code) {
+        this.code = code;
+    }
+
+    /** @throws IllegalArgumentException if this version does not know the code */
+    public static StateKind of(int code) {
+        for (StateKind kind : ALL) {
+            if (kind.code == code) {
+                return kind;
+            }
+        }
+        throw new IllegalArgumentException("kind of state: " + code
+                + " (expected: one this version knows; the log was written by a newer TernMQ)");
+    }
+
+    /** Returns the stored number, which is never reused. */
+    public int code() {
+        return code;
+    }
+
+    /** Returns whether values must never be shown. */
+    public boolean isSecret() {
+        return this == ACCOUNT || this == ACCESS_TOKEN || this == KEY_FINGERPRINT || this == ALERT_CHANNEL;
+    }
+}

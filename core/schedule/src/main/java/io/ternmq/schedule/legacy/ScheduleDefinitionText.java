@@ -1,0 +1,20 @@
+package io.ternmq.schedule.legacy;
+
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.schedule.ScheduleDefinition;
+import io.ternmq.schedule.ScheduleText;
+import java.util.List;
+
+/** A schedule's fields in the format of message properties. */
+public final class ScheduleDefinitionText implements LegacyText<ScheduleAdmin.Schedule> {
+    @Override
+    public String format(ScheduleAdmin.Schedule value) {
+        return TextFields.format(ScheduleText.fields(ScheduleDefinition.of(value)));
+    }
+
+    @Override
+    public ScheduleAdmin.Schedule parse(List<String> names, String text) {
+        return ScheduleText.schedule(names.get(0), TextFields.parse(text)).schedule(true);
+    }
+}

@@ -1,0 +1,62 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateValue;
+import io.ternmq.shard.legacy.LegacyState;
+import io.ternmq.shard.record.ControlRecord;
+import org.jspecify.annotations.Nullable;
+
+/** A new value for a row of the state table, with what it would cost. Valid during one command. */
+public final class StateWrite {
+    private final Settings settings;
+    private final StateId id;
+    private final StateValue value;
+    private final @Nullable StateValue before;
+
+    /** @throws RejectedException if the feature level lacks the key's kind */
+    public <V> StateWrite(ShardState state, StateKey<V> key, V value) {
+        this.settings = state.settings();
+        this.id = key.id();
+        this.value = key.type().encode(value, state.featureLevel());
+        this.before = state.table().value(id);
+    }
+
+    public boolean isChange() {
+        return !value.equals(before);
+    }
+
+    public ControlRecord record() {
+        return LegacyState.put(id, value);
+    }
+
+    public int valueBytes() {
+        return value.bytes().length;
+    }
+
+    /** Returns about the size of the record. */
+    public long storedBytes() {
+        return HeapBytes.storedBytes(id, value);
+    }
+
+    /** Returns the growth of the heap; negative if it shrinks. */
+    public long growthBytes() {
+        return HeapBytes.ofRow(id, value) - HeapBytes.ofRow(id, before);
+    }
+
+    /**
+     * Checks the limits of {@link Settings}, but not the memory budget.
+     *
+     * @param isForClient whether a client controls the row's existence or size
+     * @throws RejectedException if the row does not fit
+     */
+    public void requireCapacity(boolean isForClient) {
+        String problem = settings.problem(
+                before == null, valueBytes() - (before == null ? 0 : before.bytes().length), isForClient);
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.BUSY, problem);
+        }
+    }
+}
