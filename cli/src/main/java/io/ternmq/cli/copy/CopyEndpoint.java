@@ -18,7 +18,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.HashMap;
@@ -118,9 +118,9 @@ public final class CopyEndpoint {
     }
 
     /** Returns a topic's partition map. A server that is too old to report it is assumed to have gained no shard. */
-    PartitionMap partitionMap(String topic, List<Partition> partitions) {
-        return ifSupported(admin -> PartitionMap.parse(admin.topics().partitionMap(topic)))
-                .orElseGet(() -> PartitionMap.over((int) Math.max(
+    PartitionFormula partitionMap(String topic, List<Partition> partitions) {
+        return ifSupported(admin -> PartitionFormula.parse(admin.topics().partitionMap(topic)))
+                .orElseGet(() -> PartitionFormula.over((int) Math.max(
                         1, partitions.stream().map(Partition::broker).distinct().count())));
     }
 

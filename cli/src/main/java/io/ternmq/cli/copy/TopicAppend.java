@@ -9,9 +9,9 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.partition.PartitionMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -162,9 +162,9 @@ public final class TopicAppend {
                     : NumberedPartitions.inRouteOrder(all);
         }
         // A salvaged metadata shard may lack the topic.
-        PartitionMap map = sources.indexOf(first) == 0
+        PartitionFormula map = sources.indexOf(first) == 0
                 ? first.endpoint.partitionMap(topic, all)
-                : PartitionMap.over(sources.size());
+                : PartitionFormula.over(sources.size());
         // Every shard has a topic's queues, also if the map leaves it out.
         int shardCount = found.values().stream()
                 .filter(each -> each.source.endpoint.range(each.partition).end() > 0)
@@ -173,7 +173,8 @@ public final class TopicAppend {
         List<String> shards =
                 IntStream.range(0, shardCount).mapToObj(Integer::toString).toList();
         all.removeIf(partition -> !shards.contains(partition.broker()));
-        return NumberedPartitions.of(all, shards, shardCount == map.shardCount() ? map : PartitionMap.over(shardCount));
+        return NumberedPartitions.of(
+                all, shards, shardCount == map.shardCount() ? map : PartitionFormula.over(shardCount));
     }
 
     /** Shards that are opened separately all have the same broker name, so their numbers replace it. */

@@ -4,11 +4,16 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.Fences;
+import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicPart;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.timer.TimerKey;
@@ -22,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the topics and partitions whose creation a salvaged log lacks, and rebuilds them from their messages.
@@ -47,7 +53,7 @@ final class LostTopics {
         this.log = opened.log();
         this.catalog = opened.catalog();
         this.createdQueueCount = opened.createdQueueCount();
-        catalog.topics().forEach(topic -> IntStream.of(topic.queueNos()).forEach(used::set));
+        catalog.topics().forEach(topic -> IntStream.of(topic.reservedQueueNos()).forEach(used::set));
     }
 
     /** Takes an intact message. Returns whether it is the first of a queue that no topic has. */
@@ -123,25 +129,38 @@ final class LostTopics {
         OfflineSettings.append(log, new TopicDeleted(PLACEHOLDER, queueNos));
     }
 
+    /** The metadata shard lists the queues in every shard. Another shard gets the list from there again. */
+    private @Nullable TopicPart part(String name, @Nullable Topic known, int[] queueNos) {
+        if (!catalog.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+            return null;
+        }
+        int shards = Names.isShardedTopic(name) ? catalog.shardCount() : 0;
+        int count = queueNos.length;
+        if (known == null) {
+            PartitionMap map = shards == 0 ? null : PartitionMap.uniform(shards, count);
+            return new TopicPart(new Partitioning(queueNos[0], map, true, shards > 0), 0, count, true, Fences.NONE);
+        }
+        PartitionMap before = shards == 0 ? null : catalog.storedPartitionMap(known);
+        Partitioning grown = known.partitioning().withMap(before == null ? null : before.filledTo(shards, count));
+        return new TopicPart(grown, known.shard(), count, known.part().hasUnifiedQueues(), known.fences());
+    }
+
     /** @param queues queue numbers by id */
     private String put(String name, NavigableMap<Integer, Integer> queues) {
         Topic known = catalog.topic(name);
-        int count = queues.lastKey() + 1;
-        int[] queueNos = known == null ? new int[count] : Arrays.copyOf(known.queueNos(), count);
-        for (int id = known == null ? 0 : known.queueCount(); id < count; id++) {
+        int count = Math.max(
+                queues.lastKey() + 1, known == null ? 0 : known.config().queueCount());
+        int[] queueNos = known == null ? new int[count] : Arrays.copyOf(known.reservedQueueNos(), count);
+        for (int id = known == null ? 0 : known.reservedQueueNos().length; id < count; id++) {
             // Queues that are created together have consecutive numbers, and a topic's first number identifies it.
             Map.Entry<Integer, Integer> next = queues.ceilingEntry(id);
-            int queueNo = next.getValue() - (next.getKey() - id);
-            boolean isOwn = next.getKey() == id || (queueNo >= 0 && !used.get(queueNo));
+            int queueNo = next == null ? -1 : next.getValue() - (next.getKey() - id);
+            boolean isOwn = queues.containsKey(id) || (queueNo >= 0 && !used.get(queueNo));
             queueNos[id] = isOwn ? queueNo : Math.max(createdQueueCount, used.length());
             used.set(queueNos[id]);
         }
         TopicConfig before = known == null ? TopicConfig.of(name, count) : known.config();
-        OfflineSettings.append(
-                log,
-                new TopicPut(
-                        new TopicConfig(name, count, count, before.permission(), before.ordered(), before.attributes()),
-                        queueNos));
+        OfflineSettings.append(log, new TopicPut(before.withQueues(count), queueNos, part(name, known, queueNos)));
         return "the settings of topic " + NameEscaping.unescape(name) + "; it is rebuilt from its messages, with "
                 + count + " partitions, so check their number and its retention";
     }

@@ -9,11 +9,12 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Sender.Heard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.KeyHashes;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.TopicPut;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -47,7 +48,11 @@ class SendingTest {
 
     @Test
     void onlyTopicsCreatedAfterAnUpgradeGetTheUnifiedPartitioner() {
-        shard.<Topic>ask(outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of("old", 4), outcome));
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+            decision.append(new TopicPut(
+                    TopicConfig.of("old", 4), decision.state().topics().queueNosFor("old", 4)));
+            return true;
+        }));
         sender.send("auto-created", "one", Map.of());
         shard.topic("old", 8);
         shard.topic("created", 4);
@@ -55,9 +60,9 @@ class SendingTest {
 
         Catalog catalog = shard.shard().catalog();
         assertThat(catalog.topics())
-                .filteredOn(topic -> Partitioner.isUnified(catalog, topic))
+                .filteredOn(topic -> !topic.partitioning().isUnified())
                 .extracting(Topic::name)
-                .containsExactlyInAnyOrder("auto-created", "created");
+                .containsExactly("old");
     }
 
     @Test

@@ -202,7 +202,7 @@ public final class CoordinatedGroups {
                     offsets -> {
                         for (QueueOffset offset : offsets) {
                             PartitionMap map = router.partitionMap(offset.topic());
-                            if (map.hasShard(shard)) {
+                            if (offset.queueId() < map.queueCount(shard)) {
                                 found.add(offset.inPartition(map.partition(shard, offset.queueId())));
                             }
                         }
@@ -225,9 +225,7 @@ public final class CoordinatedGroups {
         Set<Integer> shards = new HashSet<>();
         wanted.forEach((topic, partitions) -> {
             PartitionMap map = router.partitionMap(topic);
-            partitions.stream()
-                    .filter(partition -> partition >= 0)
-                    .forEach(partition -> shards.add(map.shard(partition)));
+            partitions.stream().filter(map::has).forEach(partition -> shards.add(map.shard(partition)));
         });
         return shards.isEmpty() ? Set.of(0) : shards;
     }

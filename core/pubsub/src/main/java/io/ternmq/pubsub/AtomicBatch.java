@@ -155,11 +155,7 @@ public final class AtomicBatch {
     }
 
     void createTopic(TopicConfig config) {
-        change(RECORD_BYTES + config.name().length(), decision -> {
-            if (decision.state().topics().get(config.name()) == null) {
-                decision.state().topics().decidePut(config).ifPresent(decision::append);
-            }
-        });
+        change(RECORD_BYTES + config.name().length(), decision -> decision.ensureTopic(config));
     }
 
     /**

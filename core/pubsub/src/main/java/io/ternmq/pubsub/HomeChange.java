@@ -1,5 +1,6 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,16 @@ sealed interface HomeChange {
      * @param topicId the topic's id in the metadata shard; unused if the message is stored in the metadata shard
      * @param config the configuration with which to create the topic if the home shard may not have replicated it yet;
      *     otherwise null
+     * @param partitioning goes with the configuration, at a feature level that stores it
      * @param deletedAt the position in the metadata shard's log at which a topic of this name was last deleted, or -1
      */
     record AppendMessage(
-            Publication publication, int topicId, @Nullable TopicConfig config, long deletedAt) implements HomeChange {}
+            Publication publication,
+            int topicId,
+            @Nullable TopicConfig config,
+            Partitioning.@Nullable EncodedPartitioning partitioning,
+            long deletedAt)
+            implements HomeChange {}
 
     /**
      * Removes receipts. A receipt is a key-value row stored with a publication, so that a repeat of that publication

@@ -15,6 +15,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.CleanupPolicy;
+import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -23,7 +24,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicChanges;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,7 +143,13 @@ final class HomeShard {
                 append(client, writeEpoch, append, callback);
             } else {
                 Callback<Topic> created = callback.after(topic -> append(client, writeEpoch, append, callback));
-                submit(client, StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, created)), callback);
+                Partitioning shared = append.partitioning() == null
+                        ? null
+                        : append.partitioning().decode();
+                Function<Decision, Topic> copy = decision -> Objects.requireNonNullElseGet(
+                        decision.state().topics().get(config.name()),
+                        () -> TopicChanges.copy(decision, config, shared, shard.number(), null));
+                submit(client, StateCommand.write(new LoopCallback<>(client, created), copy), callback);
             }
             return;
         }

@@ -64,9 +64,9 @@ final class PublicationRequest implements AtomicProduceRequest {
     @Override
     public int queueId() {
         Topic topic = catalog.topic(topic());
-        return topic == null
+        return topic == null || topic.writeQueues() == 0
                 ? ANY_QUEUE
-                : Math.floorMod(publication.name().hashCode(), topic.config().writeQueues());
+                : Math.floorMod(publication.name().hashCode(), topic.writeQueues());
     }
 
     @Override

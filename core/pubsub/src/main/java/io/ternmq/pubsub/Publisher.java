@@ -5,6 +5,7 @@ import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
@@ -111,15 +112,17 @@ public final class Publisher {
     private int home(Topic topic, String name) {
         homes.update();
         return links.isEmpty()
-                        || !Partitioner.isUnified(context.catalog(), topic)
+                        || !topic.partitioning().isUnified()
                         || topic.name().equals(MqttRecords.DELAYED_TOPIC)
                 ? 0
-                : Partitioner.hashedShard(orderingKey(name), homeCount(topic));
+                : hashedHome(topic, orderingKey(name));
     }
 
-    private int homeCount(Topic topic) {
+    private int hashedHome(Topic topic, String key) {
         int shards = links.size() + 1;
-        return Math.min(context.catalog().partitionMap(topic.name(), shards).initialShardCount(), shards);
+        PartitionMap map = context.catalog().partitionMap(topic, shards);
+        int home = map.shardAt(Partitioner.hashedShard(key, Math.min(map.initialShardCount(), shards)));
+        return home < shards ? home : 0;
     }
 
     /**
@@ -211,12 +214,14 @@ public final class Publisher {
             BooleanSupplier isNew,
             Callback<Published> callback) {
         int home = topic == null ? 0 : home(topic, publication.name());
+        boolean isCopied = topic == null || home == 0 || hasCopied(home, topic.name());
         HomeChange change = topic == null || home == 0
-                ? new HomeChange.AppendMessage(publication, TopicDirectory.NO_ID, null, -1)
+                ? new HomeChange.AppendMessage(publication, TopicDirectory.NO_ID, null, null, -1)
                 : new HomeChange.AppendMessage(
                         publication,
                         TopicDirectory.id(topic),
-                        hasCopied(home, topic.name()) ? null : topic.config(),
+                        isCopied ? null : topic.config(),
+                        isCopied ? null : context.catalog().sharedPartitioning(topic),
                         deletedAt(topic.name()));
         write(
                 home,

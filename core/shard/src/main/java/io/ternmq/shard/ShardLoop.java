@@ -29,6 +29,7 @@ import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.timer.TimedDelivery;
 import io.ternmq.shard.transaction.Transactions;
 import io.ternmq.shard.upgrade.Conversion;
+import io.ternmq.shard.upgrade.TopicConversion;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +178,7 @@ final class ShardLoop {
     }
 
     private static List<Conversion> conversions() {
-        return List.of();
+        return List.of(new TopicConversion());
     }
 
     /** Creates the system topics and publishes the recovered state. Call before the first iteration. */

@@ -97,11 +97,7 @@ class FailingCommandTest {
     private static int fail(Decision decision, int steps, Random random) {
         for (int i = 0; i < steps; i++) {
             switch (random.nextInt(4)) {
-                case 0 ->
-                    decision.state()
-                            .topics()
-                            .decidePut(TopicConfig.of("unseen", 1 + i))
-                            .ifPresent(decision::append);
+                case 0 -> StateCommands.putTopic(decision, TopicConfig.of("unseen", 1 + i));
                 case 1 ->
                     decision.state()
                             .groups()

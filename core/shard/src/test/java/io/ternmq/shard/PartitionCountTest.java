@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.ExactPartitions;
+import io.ternmq.shard.command.TopicTotals;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PartitionCountTest {
+    @Test
+    void puttingAnUnchangedTopicWritesNothing() {
+        try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root)) {
+            assertThat(shard.topic("orders", 2).part())
+                    .isSameAs(shard.topic("orders", 2).part());
+        }
+    }
+
     @Test
     void aChangeIsRejectedUntilAllReplicasAreKnownToBeUpgraded() {
         try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root)) {
@@ -18,7 +26,7 @@ class PartitionCountTest {
                     .isEqualTo(ErrorCode.BUSY);
 
             shard.withFollowers(ShardFixture.Followers.ONE_OLDER).topic("orders", 2);
-            assertThat(shard.<Topic>tell(outcome -> ExactPartitions.grow("orders", 3, outcome)).errorCode)
+            assertThat(shard.<Topic>tell(outcome -> TopicTotals.grow("orders", 3, outcome)).errorCode)
                     .isEqualTo(ErrorCode.BUSY);
 
             shard.withFollowers(ShardFixture.Followers.UPGRADED).work();

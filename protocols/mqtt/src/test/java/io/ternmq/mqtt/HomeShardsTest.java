@@ -14,7 +14,10 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.TopicPut;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,9 +175,11 @@ class HomeShardsTest {
     void aTopicOfAnEarlierReleaseStaysInTheFirstShard() throws Exception {
         try (var from = TestClient.connect(server.uri(), "from")) {
             from.publish(nameIn(0, "old"), "creates the topic", 1);
-            String later =
-                    Integer.toString(server.broker().catalog().topic("old").queueNo(0) + 1);
-            server.<String>commit(outcome -> StateCommands.putSetting(Partitioner.FIRST_UNIFIED_QUEUE, later, outcome));
+            Topic old = server.broker().catalog().topic("old");
+            server.<Boolean>commit(outcome -> StateCommand.write(outcome, decision -> {
+                decision.append(new TopicPut(old.config(), old.queueNos()));
+                return true;
+            }));
             from.publish(nameIn(1, "old"), "x", 1);
             from.publish(nameIn(1, "new"), "x", 1);
         }

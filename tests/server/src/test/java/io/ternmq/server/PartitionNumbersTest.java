@@ -11,8 +11,8 @@ import io.ternmq.Partition;
 import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.shard.catalog.Partitioner;
 import java.io.DataInputStream;
@@ -113,7 +113,8 @@ class PartitionNumbersTest {
                 String key = "order-" + i;
                 assertThat(producer.send(Message.to("orders").orderingGroup(key).body("m"))
                                 .partition())
-                        .isEqualTo(numbered.get(Partitioner.partition(PartitionMap.parse(map), key, queues, true)));
+                        .isEqualTo(numbered.get(Partitioner.partition(
+                                PartitionFormula.parse(map).toMap(queues), key, queues, true)));
             }
         }
     }

@@ -8,7 +8,7 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicChanges;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -45,12 +45,12 @@ final class DeadLetterRetention {
     private static void copy(Decision decision, TopicConfig source) {
         Topic known = decision.state().topics().get(source.name());
         if (known == null) {
-            StateCommands.copyTopic(decision, source, null);
+            TopicChanges.copy(decision, source, null, 0, null);
         } else if (!known.retention().isDeclared()) {
             TopicConfig own = known.config();
             Map<String, String> attributes = new HashMap<>(source.attributes());
             attributes.putAll(own.attributes());
-            StateCommands.copyTopic(
+            TopicChanges.copy(
                     decision,
                     new TopicConfig(
                             own.name(),
@@ -59,6 +59,8 @@ final class DeadLetterRetention {
                             own.permission(),
                             own.ordered(),
                             attributes),
+                    null,
+                    0,
                     null);
         }
     }

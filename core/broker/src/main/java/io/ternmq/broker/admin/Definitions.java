@@ -11,7 +11,9 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicChanges;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,7 @@ public final class Definitions implements DefinitionRules.Storage {
     @Override
     public void put(List<TopicDefinition> topics, List<GroupDefinition> groups) {
         if (!topics.isEmpty() || !groups.isEmpty()) {
-            shard.change(StateCommands::beginUnifiedMapping);
+            shard.change(TopicChanges::beginUnifiedMapping);
             shard.change(decision -> put(decision, topics, groups));
         }
     }
@@ -78,7 +80,7 @@ public final class Definitions implements DefinitionRules.Storage {
         } catch (IllegalArgumentException invalid) {
             throw AdminErrors.illegal(String.valueOf(invalid.getMessage()));
         }
-        StateCommands.putAll(decision, topicConfigs, groupConfigs);
+        StateCommands.putAll(decision, topicConfigs, Map.of(), groupConfigs);
     }
 
     private static TopicConfig config(TopicDefinition topic, @Nullable Topic existing) {

@@ -8,13 +8,14 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicChanges;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -77,16 +78,22 @@ public final class MetadataReplicator {
         if (!change(shard, snapshot, decision -> {})) {
             return false;
         }
+        int number = shard.broker().shardNumber();
         boolean isComplete = true;
         for (TopicConfig topic : snapshot.topics()) {
             Topic known = target.topic(topic.name());
             Integer epoch = snapshot.epoch(topic);
+            Partitioning shared = snapshot.partitioning(topic);
             if (known == null
+                    || (shared != null && !shared.equals(known.partitioning()))
                     || !known.config().equals(topic)
-                    || (epoch != null && epoch != TopicFences.epoch(target, known))) {
+                    || (epoch != null && epoch != known.fences().epoch())) {
                 isComplete &= attempt.test(
                         "topic " + topic.name(),
-                        () -> change(shard, snapshot, decision -> StateCommands.copyTopic(decision, topic, epoch)));
+                        () -> change(
+                                shard,
+                                snapshot,
+                                decision -> TopicChanges.copy(decision, topic, shared, number, epoch)));
             }
         }
         for (GroupConfig group : snapshot.groups()) {

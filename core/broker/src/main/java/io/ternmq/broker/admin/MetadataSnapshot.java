@@ -5,9 +5,10 @@ import io.ternmq.protocol.partition.Fences;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.catalog.TopicFences;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param featureLevel the number of the level that a shard has to reach first; 0 if an older node has sent the snapshot
  * @param deletions those that a shard has to apply first, in order
  * @param epochs the epoch of each topic that has {@link Fences}; null if an older node has sent the snapshot
+ * @param partitionings by topic; empty until the upgrade from version 0.1 is finalized
  */
 public record MetadataSnapshot(
         long version,
@@ -28,7 +30,14 @@ public record MetadataSnapshot(
         List<Deletion> deletions,
         List<TopicConfig> topics,
         List<GroupConfig> groups,
-        @Nullable Map<String, Integer> epochs) {
+        @Nullable Map<String, Integer> epochs,
+        Map<String, Partitioning.EncodedPartitioning> partitionings) {
+    /** Returns null if the snapshot does not tell. */
+    @Nullable
+    Partitioning partitioning(TopicConfig topic) {
+        Partitioning.EncodedPartitioning encoded = partitionings.get(topic.name());
+        return encoded == null ? null : encoded.decode();
+    }
 
     /** Returns null if the snapshot does not tell. */
     @Nullable
@@ -46,7 +55,8 @@ public record MetadataSnapshot(
                         .filter(topic -> Names.isShardedTopic(topic.name()))
                         .toList(),
                 List.copyOf(source.groups()),
-                epochs(source, source.topics().stream())));
+                epochs(source.topics().stream()),
+                partitionings(source, source.topics().stream())));
     }
 
     /** Like {@link #of}, for several target shards, and only with the topics and groups of these names. */
@@ -62,12 +72,20 @@ public record MetadataSnapshot(
                         .map(Topic::config)
                         .toList(),
                 names.stream().map(source::group).filter(Objects::nonNull).toList(),
-                epochs(source, names.stream().map(source::topic).filter(Objects::nonNull))));
+                epochs(names.stream().map(source::topic).filter(Objects::nonNull)),
+                partitionings(source, names.stream().map(source::topic).filter(Objects::nonNull))));
     }
 
-    private static Map<String, Integer> epochs(Catalog source, Stream<Topic> topics) {
-        return topics.filter(topic -> TopicFences.epoch(source, topic) > 0)
-                .collect(Collectors.toMap(Topic::name, topic -> TopicFences.epoch(source, topic), Math::max));
+    private static Map<String, Integer> epochs(Stream<Topic> topics) {
+        return topics.filter(topic -> topic.fences().epoch() > 0)
+                .collect(Collectors.toMap(Topic::name, topic -> topic.fences().epoch(), Math::max));
+    }
+
+    private static Map<String, Partitioning.EncodedPartitioning> partitionings(Catalog source, Stream<Topic> topics) {
+        Map<String, Partitioning.EncodedPartitioning> all = new HashMap<>();
+        topics.filter(topic -> Names.isShardedTopic(topic.name()))
+                .forEach(topic -> all.computeIfAbsent(topic.name(), name -> source.sharedPartitioning(topic)));
+        return all;
     }
 
     private static long version(Catalog source) {

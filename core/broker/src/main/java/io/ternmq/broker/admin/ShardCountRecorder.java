@@ -6,10 +6,11 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.PartitionMapChanges;
+import io.ternmq.shard.command.ShardCountChanges;
+import io.ternmq.shard.command.StateCommand;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.LoggerFactory;
 
@@ -41,19 +42,27 @@ public final class ShardCountRecorder {
 
     /** Stores the count, even a count of one. Throws a rejection. */
     public static void record(AdminExecutor executor, int count) {
-        change(executor, decision -> PartitionMapChanges.setShardCount(decision, count));
+        change(executor, decision -> ShardCountChanges.set(decision, count));
     }
 
-    /** See {@link PartitionMapChanges#beginAddition}. */
+    /** See {@link ShardCountChanges#beginAddition}. */
     public static void beginAddition(AdminExecutor executor, AddedShard added) {
-        change(executor, decision -> PartitionMapChanges.beginAddition(decision, added));
+        change(executor, decision -> ShardCountChanges.beginAddition(decision, added));
     }
 
-    private static void change(AdminExecutor executor, Consumer<Decision> rule) {
+    private static void change(AdminExecutor executor, Predicate<Decision> rule) {
         boolean unused = executor.callAs(Principal.OWNER, admin -> {
-            admin.shard().change(rule);
+            change(admin.shard(), rule);
             return true;
         });
+    }
+
+    /** Repeats the rule until it returns true. */
+    private static void change(ShardAccess shard, Predicate<Decision> rule) {
+        boolean isDone = false;
+        while (!isDone) {
+            isDone = shard.execute(outcome -> StateCommand.write(outcome, rule::test));
+        }
     }
 
     void work(AdminService admin) {
@@ -72,7 +81,7 @@ public final class ShardCountRecorder {
             return;
         }
         try {
-            shard.change(decision -> PartitionMapChanges.setShardCount(decision, count));
+            change(shard, decision -> ShardCountChanges.set(decision, count));
         } catch (RejectedException e) {
             if (e.errorCode() == ErrorCode.STOPPED) {
                 throw e;

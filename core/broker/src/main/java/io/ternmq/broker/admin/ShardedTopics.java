@@ -4,9 +4,9 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.request.Completion;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +32,6 @@ public final class ShardedTopics {
     }
 
     /**
-     * Returns the configuration that a topic has, or will soon have, in a shard; null if the shard will not get the
-     * topic.
-     *
-     * @param shard the catalog of any shard
-     */
-    public @Nullable TopicConfig configIn(Catalog shard, String name) {
-        TopicConfig shared = shared(name);
-        return shared != null ? shared : config(shard, name);
-    }
-
-    /**
      * Delays a route response until all shards have replicated the topic from the metadata shard, so that clients can
      * use every queue at once. Waits at most {@value #WAIT_MS_MAX} ms, in case a shard has no leader.
      *
@@ -61,23 +50,33 @@ public final class ShardedTopics {
     }
 
     private boolean isReplicated(String name) {
-        TopicConfig shared = shared(name);
+        Topic shared = shared(name);
         return shared == null
-                || (shared.equals(config(broker.catalog(), name))
+                || (hasCopy(broker.catalog(), shared)
                         && broker.peerShards().stream()
-                                .filter(shard -> broker.partitionMap(name).hasShard(shard.number()))
-                                .allMatch(shard -> shared.equals(config(shard.catalog(), name))));
+                                .filter(shard -> partitionMap(shared).hasShard(shard.number()))
+                                .allMatch(shard -> hasCopy(shard.catalog(), shared)));
     }
 
-    /** Returns the metadata shard's configuration of a topic that {@link MetadataReplicator} replicates to all shards. */
-    private @Nullable TopicConfig shared(String name) {
-        return Topics.purpose(name) == TopicAdmin.Purpose.NORMAL
-                ? config(broker.metadataShard().map(PeerShard::catalog).orElse(broker.catalog()), name)
-                : null;
+    private static boolean hasCopy(Catalog shard, Topic shared) {
+        Topic copy = shard.topic(shared.name());
+        return copy != null
+                && copy.config().equals(shared.config())
+                && (copy.map() == null
+                        || copy.fences().epoch() == shared.fences().epoch());
     }
 
-    private static @Nullable TopicConfig config(Catalog shard, String name) {
-        Topic topic = shard.topic(name);
-        return topic == null ? null : topic.config();
+    /** Returns the metadata shard's version of a topic that {@link MetadataReplicator} replicates to all shards. */
+    public @Nullable Topic shared(String name) {
+        return Topics.purpose(name) == TopicAdmin.Purpose.NORMAL ? metadata().topic(name) : null;
+    }
+
+    /** @param shared a result of {@link #shared} */
+    public PartitionMap partitionMap(Topic shared) {
+        return metadata().partitionMap(shared, broker.peerShards().size() + 1);
+    }
+
+    private Catalog metadata() {
+        return broker.metadataShard().map(PeerShard::catalog).orElse(broker.catalog());
     }
 }

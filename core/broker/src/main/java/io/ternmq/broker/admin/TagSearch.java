@@ -34,7 +34,7 @@ final class TagSearch {
     /** Returns log positions, newest first, up to the requested count per queue. */
     long[] find(Topic topic, MessageKeyQuery query) {
         LongArrayList found = new LongArrayList();
-        int scanMax = Math.max(BLOCK, SCAN_MAX / topic.queueCount());
+        int scanMax = Math.max(BLOCK, SCAN_MAX / Math.max(1, topic.queueCount()));
         for (int queueNo : topic.queueNos()) {
             find(queueNo, query, scanMax, found);
         }

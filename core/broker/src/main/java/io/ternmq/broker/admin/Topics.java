@@ -11,6 +11,7 @@ import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardStats;
@@ -20,10 +21,10 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ExactPartitions;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicTotals;
 import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.retention.WaitingTopics;
 import io.ternmq.shard.state.Settings;
@@ -162,23 +163,24 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public TopicView createWithTotal(String name, int partitions, Change change) {
-        return create(name, change, (config, outcome) -> ExactPartitions.create(config, partitions, outcome));
+        return create(name, change, (config, outcome) -> TopicTotals.create(config, partitions, outcome));
     }
 
     @Override
     public TopicView createWithMap(String name, int partitions, String map) {
-        return create(name, Change.NONE, (config, outcome) -> ExactPartitions.create(config, partitions, map, outcome));
+        return create(name, Change.NONE, (config, outcome) -> TopicTotals.create(config, partitions, map, outcome));
     }
 
     @Override
     public String partitionMap(String name) {
-        return shard.broker().partitionMap(shard.topic(name).name()).toString();
+        return PartitionFormula.text(
+                shard.broker().partitionMap(shard.topic(name).name()));
     }
 
     @Override
     public TopicView growToTotal(String name, int partitions) {
         return view(
-                shard.<Topic>changeTopic(name, outcome -> ExactPartitions.grow(name, partitions, outcome)),
+                shard.<Topic>changeTopic(name, outcome -> TopicTotals.grow(name, partitions, outcome)),
                 backlog.recent());
     }
 

@@ -27,16 +27,16 @@ final class ClusterPartitions {
         int number = 0;
         for (PeerShard peer : peers) {
             if (peer.number() > number && map.hasShard(number)) {
-                add(LOCAL, topic.queueCount());
+                add(LOCAL, map.queueCount(number, topic.queueCount()));
             }
             Topic peerTopic = peer.catalog().topic(topic.name());
             if (peerTopic != null && map.hasShard(peer.number())) {
-                add(peer.brokerName(), peerTopic.queueCount());
+                add(peer.brokerName(), map.queueCount(peer.number(), peerTopic.queueCount()));
             }
             number = peer.number() + 1;
         }
         if (number == peers.size() && map.hasShard(number)) {
-            add(LOCAL, topic.queueCount());
+            add(LOCAL, map.queueCount(number, topic.queueCount()));
         }
     }
 

@@ -214,7 +214,10 @@ public final class Broker implements AutoCloseable {
 
     /** Returns the one number that none of the other shards has. */
     public int shardNumber() {
-        List<PeerShard> peers = peerShards();
+        return shardNumber(peerShards());
+    }
+
+    private static int shardNumber(List<PeerShard> peers) {
         int number = 0;
         while (number < peers.size() && peers.get(number).number() == number) {
             number++;
@@ -231,11 +234,15 @@ public final class Broker implements AutoCloseable {
     public PartitionMap partitionMap(String topic) {
         List<PeerShard> peers = peerShards();
         boolean isMetadataShard = peers.isEmpty() || peers.get(0).number() != 0;
-        return (isMetadataShard ? catalog() : peers.get(0).catalog()).partitionMap(topic, peers.size() + 1);
+        return (isMetadataShard ? catalog() : peers.get(0).catalog()).partitionMap(topic, peers.size() + 1, catalog());
     }
 
     /** Returns whether an application's topic has all its partitions in other shards, as far as this node knows. */
     public boolean isOutsidePartitionMap(String name) {
+        Topic own = catalog().topic(name);
+        if (own != null && own.map() != null) {
+            return own.partitionCount() == 0;
+        }
         List<PeerShard> peers = recentPeerShards();
         if (peers.isEmpty() || peers.get(0).number() != 0 || Names.isInternalTopic(name)) {
             return false;
@@ -243,9 +250,7 @@ public final class Broker implements AutoCloseable {
         Catalog metadata = peers.get(0).catalog();
         Topic topic = metadata.topic(name);
         PartitionMap map = topic == null ? null : metadata.storedPartitionMap(topic);
-        int last = map == null ? peers.size() : map.shardCount() - 1;
-        // The peers are sorted by number, so none is missing before the last shard of the map.
-        return last < peers.size() && peers.get(last).number() == last;
+        return map != null && !map.hasShard(shardNumber(peers));
     }
 
     /** Caches {@link #peerShards} for the send path, because a cluster rebuilds that list on each call. */

@@ -26,8 +26,8 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ExactPartitions;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicTotals;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.retry.ResendRule;
 import io.ternmq.shard.timer.PlaceTimers;
@@ -109,8 +109,8 @@ public final class ProduceService {
     public void send(Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         try {
             client.principal().requireSend(produceRequest.topic());
-            requirePartitions(produceRequest.topic());
             Topic topic = topic(produceRequest.topic());
+            requirePartitions(produceRequest, topic);
             if (topic == null) {
                 TopicConfig config =
                         newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
@@ -151,7 +151,7 @@ public final class ProduceService {
             // The result is empty if another request has created the topic since.
             Callback<Optional<Topic>> created = callback.after(result -> callback.onSuccess(
                     result.or(() -> Optional.ofNullable(topic(name))).orElseThrow(RejectedException::busy)));
-            create = ExactPartitions.create(newTopic(name, template, 1), queues, new LoopCallback<>(client, created));
+            create = TopicTotals.create(newTopic(name, template, 1), queues, new LoopCallback<>(client, created));
         } else {
             create = StateCommands.putTopicIfAbsent(
                     newTopic(name, template, queues), new LoopCallback<>(client, callback));
@@ -162,9 +162,13 @@ public final class ProduceService {
     }
 
     /** Consumers look only in the shards of a topic's partition map. The sender's route or our map may be outdated. */
-    private void requirePartitions(String topic) {
-        if (isOutsidePartitionMap.test(topic)) {
-            throw new RejectedException(ErrorCode.BUSY, "the topic '" + topic + "' has no partitions in this shard");
+    private void requirePartitions(ProduceRequest request, @Nullable Topic topic) {
+        if ((topic != null && topic.map() != null)
+                ? topic.partitionCount() == 0
+                : isOutsidePartitionMap.test(request.topic())) {
+            throw new RejectedException(
+                    request.routeSize() > 0 ? ErrorCode.STALE_ROUTE : ErrorCode.BUSY,
+                    "the topic '" + request.topic() + "' has no partitions in this shard");
         }
     }
 
@@ -416,15 +420,14 @@ public final class ProduceService {
      */
     private int queueId(ProduceRequest produceRequest, Topic topic, RecordWriter writer) {
         int queueId = produceRequest.queueId();
-        if (queueId >= topic.queueCount()) {
+        if (queueId >= topic.partitionCount()) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    "queueId: " + queueId + " (expected: less than " + topic.queueCount() + ", which is how many '"
+                    "queueId: " + queueId + " (expected: less than " + topic.partitionCount() + ", which is how many '"
                             + topic.name() + "' has)");
         }
         if (topic.isPrioritized() && !writer.properties().isOrdered()) {
-            int selected = Priority.queueId(
-                    writer.property(PropertyNames.PRIORITY), topic.config().writeQueues());
+            int selected = Priority.queueId(writer.property(PropertyNames.PRIORITY), topic.writeQueues());
             if (selected != queueId && produceRequest.requiresQueue()) {
                 throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(queueId, selected));
             }
@@ -440,10 +443,8 @@ public final class ProduceService {
             key = Partitioner.firstKey(writer.property(PropertyNames.KEYS));
         }
         return key != null
-                ? Partitioner.queue(shard.catalog(), topic, key)
-                : Math.floorMod(
-                        rotation.counter(topic.name()).getAndIncrement(),
-                        topic.config().writeQueues());
+                ? Partitioner.queue(topic, key)
+                : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), topic.writeQueues());
     }
 
     private RouteCheck.@Nullable Checked route(ProduceRequest produceRequest, Topic topic, SentProperties properties) {

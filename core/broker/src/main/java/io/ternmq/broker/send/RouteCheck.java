@@ -2,7 +2,6 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
@@ -10,13 +9,10 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.ReplicaVersions;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,15 +33,13 @@ final class RouteCheck {
     }
 
     /** The state of a topic that a send was checked against. The shard's writer confirms that it is still current. */
-    record Checked(
-            Topic topic, SettingKey fencesKey, @Nullable String fences) {
+    record Checked(Topic topic) {
 
         boolean admits(Command command, Decision decision) {
             Topic current = decision.state().topics().get(topic.name());
             if (current != null
                     && (current.config().writeQueues() != topic.config().writeQueues()
-                            || !Objects.equals(
-                                    fences, decision.state().settings().get(fencesKey)))) {
+                            || current.fences().epoch() != topic.fences().epoch())) {
                 command.reject(ErrorCode.STALE_ROUTE, changing(topic));
                 return false;
             }
@@ -72,19 +66,19 @@ final class RouteCheck {
         if (shared == null) {
             return null;
         }
-        SettingKey key = TopicFences.key(topic);
-        String fences = catalog.setting(key);
-        int epoch = Fences.epoch(fences);
-        PartitionMap map = metadata.partitionMap(topic.name(), others.size() + 1);
+        int epoch = topic.fences().epoch();
+        PartitionMap own = topic.map();
+        PartitionMap map = own == null ? metadata.partitionMap(shared, others.size() + 1) : own;
         for (PeerShard peer : others) {
             // Until a shard has its fence, it accepts messages that would be delivered before this one.
             Topic copy = map.hasShard(peer.number()) ? peer.catalog().topic(topic.name()) : null;
-            if (copy != null && TopicFences.epoch(peer.catalog(), copy) < epoch) {
+            if (copy != null && copy.fences().epoch() < epoch) {
                 throw new RejectedException(
                         ErrorCode.STALE_ROUTE, changing(topic) + ", and " + peer.brokerName() + " has not caught up");
             }
         }
-        int size = map.shardCount() * topic.config().writeQueues();
+        int queues = topic.config().writeQueues();
+        int size = own == null ? map.shardCount() * queues : own.activeCount(queues);
         // The route of a topic that never changed is shorter if an operator has withdrawn a shard from it.
         if (routeSize > size || (routeSize < size && epoch > 0)) {
             throw new RejectedException(
@@ -92,10 +86,10 @@ final class RouteCheck {
                     "the sender's route of the topic '" + topic.name() + "' has " + routeSize
                             + " partitions, but the topic has " + size + "; look up the route again");
         }
-        if (TopicFences.epoch(metadata, shared) > epoch || isSpreading(metadata, shared)) {
+        if (shared.fences().epoch() > epoch || isSpreading(metadata, shared)) {
             throw new RejectedException(ErrorCode.STALE_ROUTE, changing(topic));
         }
-        return new Checked(topic, key, fences);
+        return new Checked(topic);
     }
 
     /**
@@ -106,13 +100,12 @@ final class RouteCheck {
         return !metadata.equals(catalog)
                 && metadata.shardCount() == 0
                 && ReplicaVersions.areUpgraded(catalog)
-                && Partitioner.isUnified(metadata, shared);
+                && shared.partitioning().isUnified();
     }
 
     /** Returns what to confirm for a message that the server sends itself, to the queue of its key in this shard. */
     Checked current(Topic topic) {
-        SettingKey key = TopicFences.key(topic);
-        return new Checked(topic, key, catalog.setting(key));
+        return new Checked(topic);
     }
 
     private static String changing(Topic topic) {

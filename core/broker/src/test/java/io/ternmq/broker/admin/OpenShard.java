@@ -9,6 +9,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -29,12 +30,18 @@ import org.agrona.concurrent.SystemNanoClock;
 final class OpenShard implements MetadataShardView, AutoCloseable {
     private final Path folder;
     private final int number;
+    private final FeatureLevel level;
     private List<OpenShard> peers = List.of();
     private Shard shard;
     private Broker broker;
     private AdminExecutor adminExecutor;
 
     OpenShard(Path folder, int number) {
+        this(folder, number, FeatureLevel.NEWEST);
+    }
+
+    OpenShard(Path folder, int number, FeatureLevel level) {
+        this.level = level;
         this.folder = folder;
         this.number = number;
         open();
@@ -54,7 +61,8 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
         CommittedReplies replies = new CommittedReplies();
         try {
             shard = Shard.open(
-                    ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), Flush.ASYNC),
+                    ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), Flush.ASYNC)
+                            .withInitialLevel(level),
                     DiskDirectory.open(folder),
                     SystemEpochClock.INSTANCE,
                     SystemNanoClock.INSTANCE,

@@ -2,27 +2,38 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.shard.catalog.PartitionMaps;
-import io.ternmq.shard.catalog.ShardCounts;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.PartitionMapChanges;
+import io.ternmq.shard.catalog.TopicPart;
+import io.ternmq.shard.command.ShardCountChanges;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.legacy.LegacyTopics;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(names = {"V0_1", "V0_2"})
 class StoredPartitionMapTest {
     /** The current shard count, as passed to the catalog; no stored map may depend on it. */
     private static final int CURRENT = 9;
@@ -30,11 +41,14 @@ class StoredPartitionMapTest {
     @TempDir
     private Path folder;
 
+    @Parameter
+    private FeatureLevel level;
+
     private OpenShard first;
 
     @BeforeEach
     void open() {
-        first = new OpenShard(folder.resolve("first"), 0);
+        first = new OpenShard(folder.resolve("first"), 0, level);
     }
 
     @AfterEach
@@ -47,11 +61,11 @@ class StoredPartitionMapTest {
     }
 
     private void setShardCount(int count) {
-        first.run(admin -> admin.shard().change(decision -> PartitionMapChanges.setShardCount(decision, count)));
+        first.run(admin -> admin.shard().change(decision -> ShardCountChanges.set(decision, count)));
     }
 
     private String map(String name) {
-        return first.catalog().partitionMap(name, CURRENT).toString();
+        return PartitionFormula.text(first.catalog().partitionMap(name, CURRENT));
     }
 
     @Test
@@ -59,17 +73,17 @@ class StoredPartitionMapTest {
         var recorder = new ShardCountRecorder(() -> true, shard -> true, SystemEpochClock.INSTANCE);
         put("orders", 4);
         first.run(recorder::work);
-        assertThat(first.catalog().setting(ShardCounts.KEY)).isNull();
+        assertThat(first.catalog().shardCount()).isZero();
 
-        try (var second = new OpenShard(folder.resolve("second"), 1)) {
+        try (var second = new OpenShard(folder.resolve("second"), 1, level)) {
             first.join(second);
             first.run(new ShardCountRecorder(() -> false, shard -> true, SystemEpochClock.INSTANCE)::work);
-            assertThat(first.catalog().setting(ShardCounts.KEY)).isNull();
+            assertThat(first.catalog().shardCount()).isZero();
             first.run(recorder::work);
             first.run(recorder::work);
         }
 
-        assertThat(first.catalog().setting(ShardCounts.KEY)).isEqualTo("0:2");
+        assertThat(first.catalog().shardCount()).isEqualTo(2);
         assertThat(map("orders")).isEqualTo("2");
     }
 
@@ -81,13 +95,14 @@ class StoredPartitionMapTest {
         first.run(admin -> admin.topics().growToTotal("orders", 8));
         first.restart();
 
-        assertThat(List.of(map("config"), map("orders"))).containsExactly("1", "3x2,4");
+        assertThat(List.of(map("config"), map("orders")))
+                .containsExactly("1", level == FeatureLevel.V0_1 ? "3x2,4" : "[0,1,2,3,1,2,0,3]");
     }
 
     @Test
     void aShardOutsideTheMapRejectsMessagesAndListsNoPartitions() {
         first.run(admin -> admin.topics().createWithTotal("config", 1, TopicAdmin.Change.NONE));
-        try (var second = new OpenShard(folder.resolve("second"), 1)) {
+        try (var second = new OpenShard(folder.resolve("second"), 1, level)) {
             first.join(second);
             second.run(admin -> {
                 admin.topics().put(TopicConfig.of("config", 1));
@@ -100,6 +115,69 @@ class StoredPartitionMapTest {
                         .hasMessage("the topic 'config' has no partitions in this shard");
             });
         }
+    }
+
+    @Test
+    void finalizingKeepsIdsListsKeysAndFences() {
+        put("unlisted", 2);
+        setShardCount(2);
+        put("orders", 2);
+        first.run(admin -> admin.topics().createWithTotal("config", 5, TopicAdmin.Change.NONE));
+        setShardCount(3);
+        put("orders", 3);
+        Map<String, TopicPart> before = parts();
+        first.restart();
+        assertThat(parts()).isEqualTo(before);
+
+        finalizeUpgrade();
+        await().until(() -> first.catalog().settings().keySet().stream().noneMatch(LegacyTopics::describesTopics));
+        first.restart();
+
+        assertThat(parts()).isEqualTo(before);
+        assertThat(first.catalog().topics()).noneMatch(Topic::isTranslated);
+        assertThat(first.catalog().shardCount()).isEqualTo(3);
+    }
+
+    private Map<String, TopicPart> parts() {
+        return Stream.of("unlisted", "orders", "config")
+                .map(first.catalog()::topic)
+                .collect(Collectors.toMap(Topic::name, Topic::part));
+    }
+
+    private void finalizeUpgrade() {
+        first.run(admin -> admin.shard().change(decision -> Upgrade.raise(decision, FeatureLevel.V0_2)));
+    }
+
+    @Test
+    void anUnevenTotalWaitsForTheUpgrade() {
+        setShardCount(3);
+        put("orders", 1);
+        if (level == FeatureLevel.V0_1) {
+            assertThatThrownBy(() -> first.run(admin -> admin.topics().growToTotal("orders", 4)))
+                    .hasMessageContainingAll("partitions: 4", "tern upgrade finalize");
+            assertThat(map("orders")).isEqualTo("3");
+        }
+        finalizeUpgrade();
+        first.run(admin -> admin.topics().growToTotal("orders", 4));
+
+        assertThat(map("orders")).isEqualTo("[0,1,2,0]");
+    }
+
+    @Test
+    void smallTopicsSpreadEvenlyAcrossARestart() {
+        setShardCount(3);
+        finalizeUpgrade();
+        int[] counts = new int[3];
+        for (int i = 0; i < 30; i++) {
+            String name = "small-" + i;
+            first.run(admin -> admin.topics().createWithTotal(name, 1, TopicAdmin.Change.NONE));
+            counts[first.catalog().partitionMap(name, CURRENT).shard(0)]++;
+            if (i == 10) {
+                first.restart();
+            }
+        }
+        assertThat(counts).containsExactly(10, 10, 10);
+        assertThat(first.catalog().topics()).extracting(Topic::id).doesNotHaveDuplicates();
     }
 
     @Test
@@ -140,7 +218,8 @@ class StoredPartitionMapTest {
         put("orders", 4);
         setShardCount(3);
         put("orders", 8);
-        SettingKey key = PartitionMaps.key(first.catalog().topic("orders"));
+        SettingKey key = new SettingKey(
+                SettingKey.PARTITIONER, "map-" + first.catalog().topic("orders").id());
 
         first.run(admin -> admin.topics().delete("orders"));
         assertThat(first.catalog().setting(key)).isNull();

@@ -6,7 +6,9 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.legacy.LegacyTopics;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
@@ -66,7 +68,7 @@ public final class CatalogImage {
         encode(deletedTopics, out); // deletions precede anything re-created under the same name
         encode(deletedGroups, out);
         out.intValue(topics.size());
-        topics.forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
+        topics.forEach(topic -> TopicPut.of(topic).encode(out));
         out.intValue(groups.size());
         groups.forEach(group -> new GroupPut(group).encode(out));
         StateSnapshot.write(settings, table, out);
@@ -97,10 +99,10 @@ public final class CatalogImage {
         List<SettingPut> settings = new ArrayList<>();
         var rows = new StateTable();
         StateSnapshot.read(in, settings::add, row -> rows.apply(row.id(), row.value()));
-        settings.stream()
-                .filter(setting -> Catalog.precedesTopics(setting.key()))
-                .forEach(setting -> target.publishSetting(setting.key(), setting.value()));
-        applyTopics(topics, target);
+        Map<SettingKey, String> values = new HashMap<>();
+        settings.forEach(setting -> values.put(setting.key(), setting.value()));
+        target.publishShardCount(ShardCount.of(rows, values::get));
+        applyTopics(topics.stream().map(new LegacyTopics(values::get)::read).toList(), target);
         applyGroups(groups, target);
         applySettings(settings, target);
         rows.forEach(target::publishState);
@@ -119,14 +121,15 @@ public final class CatalogImage {
         return items;
     }
 
-    private static void applyTopics(List<TopicPut> topics, Catalog target) {
+    private static void applyTopics(List<Topic> topics, Catalog target) {
         Set<String> removed = names(target.topics(), Topic::name);
-        for (TopicPut read : topics) {
-            var topic = new Topic(read.config(), read.queueNos());
+        for (Topic topic : topics) {
             Topic known = target.topic(topic.name());
             if (known == null
                     || !known.config().equals(topic.config())
-                    || !Arrays.equals(known.queueNos(), topic.queueNos())) {
+                    || !known.part().equals(topic.part())
+                    || known.isTranslated() != topic.isTranslated()
+                    || !Arrays.equals(known.reservedQueueNos(), topic.reservedQueueNos())) {
                 target.publishTopic(topic.name(), topic);
             }
             removed.remove(topic.name());

@@ -5,6 +5,7 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -15,6 +16,7 @@ import io.ternmq.shard.record.MessageId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Asks a shard which of a topic's ids it has stored within the deduplication window.
@@ -28,9 +30,15 @@ record FindDuplicates(String topic, byte[] ids) implements ShardRequest<FindDupl
 
     /**
      * @param isContended whether the shard is about to store one of the ids; the other components are then incomplete
-     * @param shardCount the number of the topic's shards, which the metadata shard knows first
+     * @param shardCount one more than the topic's highest shard, which the metadata shard knows first
+     * @param unusedShards those below that number without a partition
      */
-    record Duplicates(boolean isContended, int shardCount, HostAddress storeHost, List<OriginalMessage> originals) {}
+    record Duplicates(
+            boolean isContended,
+            int shardCount,
+            HostAddress storeHost,
+            List<OriginalMessage> originals,
+            List<Integer> unusedShards) {}
 
     /** @param index the position of the id in the request */
     record OriginalMessage(int index, int queueId, long offset, long position, long sentMs, long dueMs) {
@@ -56,11 +64,17 @@ record FindDuplicates(String topic, byte[] ids) implements ShardRequest<FindDupl
         HostAddress host = shard.identity().storeHost();
         // Check the reservations first. A write whose reservation has ended is ahead of the read below.
         if (BrokerServices.of(shard).duplicates.isAnyReserved(wanted)) {
-            callback.onSuccess(new Duplicates(true, 0, host, List.of()));
+            callback.onSuccess(new Duplicates(true, 0, host, List.of(), List.of()));
             return;
         }
-        Callback<List<OriginalMessage>> respond = callback.after(originals -> callback.onSuccess(
-                new Duplicates(false, shard.node().router().partitionMap(topic).shardCount(), host, originals)));
+        Callback<List<OriginalMessage>> respond = callback.after(originals -> {
+            PartitionMap map = shard.broker().partitionMap(topic);
+            List<Integer> unusedShards = IntStream.range(0, map.shardLimit())
+                    .filter(number -> !map.hasShard(number))
+                    .boxed()
+                    .toList();
+            callback.onSuccess(new Duplicates(false, map.shardLimit(), host, originals, unusedShards));
+        });
         client.submit(
                 StateCommand.read(new LoopCallback<>(client, respond), decision -> find(decision, wanted)), callback);
     }

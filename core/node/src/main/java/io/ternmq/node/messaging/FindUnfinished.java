@@ -21,7 +21,13 @@ public record FindUnfinished(String group, String topic, List<Integer> epochs)
     public static PeerProgress peersOf(Node node, int number) {
         return (group, topic, epochs) -> {
             var request = new FindUnfinished(group, topic, epochs);
-            PartitionMap map = node.router().partitionMap(topic);
+            PartitionMap map = node.router()
+                    .metadata()
+                    .catalog()
+                    .partitionMap(
+                            topic,
+                            node.router().count(),
+                            node.router().shard(number).catalog());
             List<CompletableFuture<List<Unfinished>>> calls = node.router().shards().stream()
                     .filter(shard -> shard.number() != number && map.hasShard(shard.number()))
                     .map(shard -> node.callAsync(shard, node.internalCaller(), request))

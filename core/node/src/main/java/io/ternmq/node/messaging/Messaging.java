@@ -155,7 +155,7 @@ public final class Messaging {
             ProduceRequest request,
             String key,
             ProduceCallback callback) {
-        TopicLayout layout = chooser.layout(request.topic());
+        KeyRouting layout = chooser.layout(request.topic());
         if (layout == null || (chooser.isSharded(request.topic()) && !layout.isUnified())) {
             send(caller, arrivedAt, request, callback);
         } else { // also to this shard, because only a routed send is redirected when the queueId count changes
@@ -177,7 +177,7 @@ public final class Messaging {
             ProduceRequest request,
             List<String> keys,
             ProduceCallback callback) {
-        TopicLayout layout = chooser.isCompacted(request.topic()) ? chooser.layout(request.topic()) : null;
+        KeyRouting layout = chooser.isCompacted(request.topic()) ? chooser.layout(request.topic()) : null;
         ShardHandle target = layout == null ? null : chooser.byCompactedKey(layout, MessageKeys.join(keys));
         if (target == null || target.number() == arrivedAt.number()) {
             send(caller, arrivedAt, request, callback);

@@ -9,6 +9,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.TopicTotals;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -37,12 +38,12 @@ public final class PartitionDirectory {
         for (ShardHandle shard : isSharded ? List.of(router.metadata()) : router.shards()) {
             Topic topic = shard.catalog().topic(name);
             if (topic != null) {
-                PartitionMap map = router.partitionMap(name);
+                PartitionMap map = shard.catalog().partitionMap(topic, router.count());
                 return new TopicPartitions(
                         name,
                         id(topic),
                         map,
-                        map.partitionCount(topic.queueCount()),
+                        isSharded ? map.count() : map.partitionCount(topic.queueCount()),
                         !isSharded || Names.isInternalTopic(name));
             }
         }
@@ -71,6 +72,15 @@ public final class PartitionDirectory {
         return topic != null && topic.isCompacted();
     }
 
+    /** Throws the rejection that growing the topic to the total would get. */
+    public void checkGrowth(TopicPartitions topic, int total) {
+        var unused = TopicTotals.grown(
+                topic.map(),
+                total,
+                new long[router.count()],
+                router.metadata().catalog().featureLevel());
+    }
+
     public int shardCount() {
         return router.count();
     }
@@ -86,7 +96,7 @@ public final class PartitionDirectory {
      */
     public boolean isStored(TopicPartitions topic, int partition) {
         Topic stored = router.shard(topic.shard(partition)).catalog().topic(topic.name());
-        return stored != null && stored.hasQueue(topic.queue(partition));
+        return stored != null && topic.queue(partition) < stored.partitionCount();
     }
 
     /**
@@ -102,9 +112,8 @@ public final class PartitionDirectory {
                         callback.<TopicLayout>after(layout -> callback.onSuccess(true)));
     }
 
-    /** A shard never reuses a queue number. */
     private static UUID id(Topic topic) {
-        long instance = Names.isShardedTopic(topic.name()) ? topic.queueNo(0) + 1L : UNSHARDED;
+        long instance = Names.isShardedTopic(topic.name()) ? topic.id() + 1L : UNSHARDED;
         return new UUID(KeyHash.topicSeed(topic.name()) >>> 1, instance);
     }
 

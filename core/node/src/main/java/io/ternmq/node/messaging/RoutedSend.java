@@ -57,9 +57,9 @@ final class RoutedSend implements Callback<Sent> {
         } else if (send.queueId() == Send.ANY_QUEUE && key != null) {
             storeInOrder(key);
         } else if (send.queueId() != Send.ANY_QUEUE || !chooser.isSharded(send.topic())) {
-            storeIn(router.metadata());
+            storeIn(chooser.first(send.topic()));
         } else if (clientsId != null) {
-            storeByKey(layout -> layout.isCompacted() ? router.metadata() : chooser.byId(layout, clientsId));
+            storeByKey(layout -> chooser.byId(layout, clientsId));
         } else {
             startAt(chooser.inTurn(send.topic()));
         }
@@ -81,7 +81,7 @@ final class RoutedSend implements Callback<Sent> {
                         : chooser.byOrderingKey(layout, key);
             });
         } else {
-            TopicLayout layout = chooser.layout(send.topic());
+            KeyRouting layout = chooser.layout(send.topic());
             routeSize = layout == null ? 0 : chooser.routeSize(layout);
             storeIn(router.metadata());
         }
@@ -99,16 +99,17 @@ final class RoutedSend implements Callback<Sent> {
      * Stores the messages in the shard that their key maps to. A missing topic is created first, because the
      * key-to-shard mapping depends on the topic's settings.
      */
-    private void storeByKey(Function<TopicLayout, ShardHandle> choose) {
+    private void storeByKey(Function<KeyRouting, ShardHandle> choose) {
         isKeyed = true;
-        TopicLayout layout = chooser.layout(send.topic());
+        KeyRouting layout = chooser.layout(send.topic());
         if (layout != null) {
             storeIn(choose.apply(layout));
             return;
         }
         var request =
                 new TopicLayout.FindTopicLayout(send.topic(), send.profile().createsTopics());
-        var unused = router.metadata().call(caller, request, callback.after(found -> storeIn(choose.apply(found))));
+        var unused = router.metadata()
+                .call(caller, request, callback.after(found -> storeIn(choose.apply(found.toRouting(router.count())))));
     }
 
     private void storeIn(ShardHandle target) {

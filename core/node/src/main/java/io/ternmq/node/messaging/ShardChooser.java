@@ -12,7 +12,6 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +37,10 @@ final class ShardChooser {
 
     /** Returns null if this node does not know the topic. */
     @Nullable
-    TopicLayout layout(String name) {
+    KeyRouting layout(String name) {
         Catalog catalog = router.metadata().catalog();
         Topic topic = catalog.topic(name);
-        return topic == null ? null : TopicLayout.of(catalog, topic);
+        return topic == null ? null : KeyRouting.of(topic, catalog.partitionMap(topic, router.count()));
     }
 
     /** Returns the shard that a send names, which must hold partitions of the topic. */
@@ -54,23 +53,26 @@ final class ShardChooser {
         return named;
     }
 
-    ShardHandle byOrderingKey(TopicLayout layout, String key) {
+    ShardHandle byOrderingKey(KeyRouting layout, String key) {
         if (layout.isCompacted() && !layout.isUnified()) {
             return router.metadata();
         }
-        PartitionMap map = partitions(layout);
+        PartitionMap map = layout.map();
         return shard(map.shard(Partitioner.partition(map, key, layout.writeQueues(), layout.isUnified())));
     }
 
     /** Returns the shard for a message id, which a retry by the client therefore reaches again. */
-    ShardHandle byId(TopicLayout layout, String id) {
-        return shard(Partitioner.hashedShard(id, partitions(layout).shardCount()));
+    ShardHandle byId(KeyRouting layout, String id) {
+        return shard(
+                layout.map().shardAt(Partitioner.hashedShard(id, layout.map().shardCount())));
     }
 
     /** Returns the shard of a compacted topic's message without an ordering key. */
-    ShardHandle byCompactedKey(TopicLayout layout, @Nullable String keysProperty) {
+    ShardHandle byCompactedKey(KeyRouting layout, @Nullable String keysProperty) {
         String key = Partitioner.firstKey(keysProperty);
-        return key != null && layout.spreadsCompactedKeys() ? byOrderingKey(layout, key) : router.metadata();
+        return key != null && layout.spreadsCompactedKeys()
+                ? byOrderingKey(layout, key)
+                : shard(layout.map().shardAt(0));
     }
 
     /** Returns false if this node does not know the topic. */
@@ -80,13 +82,15 @@ final class ShardChooser {
     }
 
     /** Returns the number of partitions that ordering keys are mapped to. */
-    int routeSize(TopicLayout layout) {
-        return partitions(layout).shardCount() * layout.writeQueues();
+    int routeSize(KeyRouting layout) {
+        return layout.map().activeCount(layout.writeQueues());
     }
 
-    private PartitionMap partitions(TopicLayout layout) {
-        PartitionMap map = layout.partitions();
-        return map == null ? PartitionMap.over(router.count()) : map;
+    /** Returns the topic's first shard, which a send means if it names a queue but no broker. */
+    ShardHandle first(String topic) {
+        return isSharded(topic)
+                ? shard(router.partitionMap(topic).shards().min().orElseThrow())
+                : router.metadata();
     }
 
     private ShardHandle shard(int number) {
@@ -99,25 +103,25 @@ final class ShardChooser {
         return router.shard(number);
     }
 
-    /** Returns the first shard to try for a message with neither key nor id. Allocates nothing. */
+    /** Returns the first shard to try for a message with neither key nor id. Each partition gets equal turns. */
     ShardHandle inTurn(String topic) {
-        int count = spread(topic);
-        if (count == 1) {
+        PartitionMap map = spread(topic);
+        if (map == null) {
             return router.metadata();
         }
-        AtomicInteger turn = turns.counter(topic);
-        ShardHandle shard = router.shard(Math.floorMod(turn.getAndIncrement(), count));
-        for (int tries = 1; tries < count && !isWritable(shard); tries++) {
-            shard = router.shard(Math.floorMod(turn.getAndIncrement(), count));
-        }
-        return shard;
+        int turn = map.shardCount() == 1 ? 0 : turns.counter(topic).getAndIncrement();
+        ShardHandle shard = router.shard(Math.min(map.shard(Math.floorMod(turn, map.count())), router.count() - 1));
+        List<ShardHandle> others = isWritable(shard) ? List.of() : after(shard, topic);
+        return others.isEmpty() ? shard : others.get(Math.floorMod(turn / map.count(), others.size()));
     }
 
     /** Returns the fallback shards to try after {@code first} has rejected a message that has neither key nor id. */
     List<ShardHandle> after(ShardHandle first, String topic) {
-        int count = spread(topic);
+        PartitionMap map = spread(topic);
+        int count = router.count();
         return IntStream.range(1, count)
                 .mapToObj(i -> router.shard((first.number() + i) % count))
+                .filter(shard -> map != null && map.hasShard(shard.number()))
                 .filter(ShardChooser::isWritable)
                 .toList();
     }
@@ -127,12 +131,11 @@ final class ShardChooser {
         return router.count() > 1 && Names.isShardedTopic(topic);
     }
 
-    /** Returns the number of shards that take the topic's messages in turn. */
-    private int spread(String name) {
-        Topic topic = isSharded(name) ? router.metadata().catalog().topic(name) : null;
-        return topic == null || topic.isCompacted()
-                ? 1
-                : Math.min(router.partitionMap(name).shardCount(), router.count());
+    /** Returns the partitions that take the topic's messages in turn; null if the metadata shard takes all. */
+    private @Nullable PartitionMap spread(String name) {
+        Catalog catalog = router.metadata().catalog();
+        Topic topic = isSharded(name) ? catalog.topic(name) : null;
+        return topic == null ? null : catalog.partitionMap(topic, router.count());
     }
 
     private static boolean isWritable(ShardHandle shard) {

@@ -19,6 +19,7 @@ import io.ternmq.shard.command.OtherShardOriginal;
 import io.ternmq.shard.record.MessageId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Extends one shard's deduplication to the whole topic. A message stays in the partition that it was sent to, because
@@ -69,12 +71,11 @@ final class ShardDuplicates implements DuplicateLookup {
 
     @Override
     public boolean isNeeded(Client client, Topic topic) {
-        return (topic.deduplicationMs() > 0 && Names.isShardedTopic(topic.name()) && shardCount(topic.name()) > 1)
+        return (topic.deduplicationMs() > 0
+                        && Names.isShardedTopic(topic.name())
+                        && (shard.number() > 0
+                                || Math.min(router.partitionMap(topic.name()).shardLimit(), router.count()) > 1))
                 || (!queues.isEmpty() && queues.containsKey(new QueueKey(client.replies(), topic.name())));
-    }
-
-    private int shardCount(String topic) {
-        return Math.min(router.partitionMap(topic).shardCount(), router.count());
     }
 
     boolean isAnyReserved(List<MessageId> ids) {
@@ -104,7 +105,7 @@ final class ShardDuplicates implements DuplicateLookup {
         private final Queue<Write> waiting = new ArrayDeque<>();
         private final List<Write> round = new ArrayList<>();
         private List<MessageId> ids = List.of();
-        private int shardCount;
+        private final BitSet shards = new BitSet();
         private int attempts;
 
         LookupQueue(QueueKey key) {
@@ -130,7 +131,9 @@ final class ShardDuplicates implements DuplicateLookup {
                 ids.addAll(write.ids);
             }
             attempts = 0;
-            shardCount = shardCount(key.topic);
+            shards.clear();
+            shards.set(0); // knows first if the topic has gained shards
+            router.partitionMap(key.topic).shards().forEach(shards::set);
             attempt();
         }
 
@@ -138,8 +141,8 @@ final class ShardDuplicates implements DuplicateLookup {
             ids.forEach(id -> reserved.merge(id, 1, Integer::sum));
             var request = FindDuplicates.of(key.topic, ids);
             Map<String, CompletableFuture<Optional<FindDuplicates.Duplicates>>> responses = new LinkedHashMap<>();
-            for (int number = 0; number < shardCount && !ids.isEmpty(); number++) {
-                if (number != shard.number()) {
+            for (int number = 0; number < router.count() && !ids.isEmpty(); number++) {
+                if (number != shard.number() && shards.get(number)) {
                     responses.put(router.shard(number).brokerName(), ask(router.shard(number), request));
                 }
             }
@@ -161,9 +164,11 @@ final class ShardDuplicates implements DuplicateLookup {
                 FindDuplicates.Duplicates duplicates =
                         response.getValue().join().orElse(null);
                 if (duplicates != null) {
-                    int count = Math.min(duplicates.shardCount(), router.count());
-                    isComplete &= !duplicates.isContended() && count <= shardCount;
-                    shardCount = Math.max(shardCount, count);
+                    int asked = shards.cardinality();
+                    IntStream.range(0, duplicates.shardCount())
+                            .filter(number -> !duplicates.unusedShards().contains(number))
+                            .forEach(shards::set);
+                    isComplete &= !duplicates.isContended() && shards.cardinality() == asked;
                     var broker = new OtherBroker(response.getKey(), duplicates.storeHost());
                     for (FindDuplicates.OriginalMessage original : duplicates.originals()) {
                         MessageId id = ids.get(original.index());

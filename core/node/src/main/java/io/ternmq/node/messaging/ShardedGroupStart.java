@@ -8,7 +8,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 
 /**
- * Sets the start position of a share group in all shards of a topic, and in the first shard last. A group with an offset
+ * Sets the start position of a share group in all shards of a topic, and in its first shard last. A group with an offset
  * there is therefore not new, and reads the partitions that are added later from their beginning. Confined to the
  * caller's event loop.
  *
@@ -25,7 +25,7 @@ record ShardedGroupStart(
                 || (config != null && !ShareGroupAttributes.startsAtEnd(config.attributes()))) {
             startIn(shard, callback);
         } else {
-            ifNewIn(shard, () -> ifNewIn(0, () -> startDownFrom(shardCount - 1)));
+            ifNewIn(shard, () -> ifNewIn(topic.map().shardAt(0), () -> startDownFrom(shardCount - 1)));
         }
     }
 
@@ -40,14 +40,15 @@ record ShardedGroupStart(
         }));
     }
 
-    private void startDownFrom(int shard) {
-        if (shard == 0) {
-            startIn(0, callback);
+    private void startDownFrom(int index) {
+        int shard = topic.map().shardAt(index);
+        if (index == 0) {
+            startIn(shard, callback);
             return;
         }
-        startIn(shard, Callback.of(leaseMs -> startDownFrom(shard - 1), failure -> {
+        startIn(shard, Callback.of(leaseMs -> startDownFrom(index - 1), failure -> {
             if (failure.errorCode() == ErrorCode.UNKNOWN_TOPIC) {
-                startDownFrom(shard - 1); // a shard that has yet to learn of the topic has nothing to skip
+                startDownFrom(index - 1); // a shard that has yet to learn of the topic has nothing to skip
             } else {
                 callback.onRejected(failure);
             }

@@ -3,33 +3,48 @@ package io.ternmq.node.messaging;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic properties that determine the shard of a message with an ordering key or id.
+ * A {@link KeyRouting} as one node sends it to another.
  *
- * @param partitions null if none is stored or an older node responds; the topic is then on all shards
+ * @param partitions for nodes of version 0.1; null if there is no formula
+ * @param list the {@linkplain PartitionMap#encode encoded} map. Without either, the topic is in all shards.
  */
 record TopicLayout(
         int writeQueues,
         boolean isUnified,
         boolean isCompacted,
         boolean spreadsCompactedKeys,
-        @Nullable PartitionMap partitions) {
+        @Nullable PartitionFormula partitions,
+        List<Integer> list) {
     /** @param catalog the metadata shard's */
     static TopicLayout of(Catalog catalog, Topic topic) {
+        PartitionMap map = catalog.storedPartitionMap(topic);
         return new TopicLayout(
                 topic.config().writeQueues(),
-                Partitioner.isUnified(catalog, topic),
+                topic.partitioning().isUnified(),
                 topic.isCompacted(),
-                topic.isCompacted() && Partitioner.spreadsCompactedKeys(catalog, topic),
-                catalog.storedPartitionMap(topic));
+                topic.partitioning().spreadsCompactedKeys(),
+                map == null ? null : PartitionFormula.of(map),
+                map == null ? List.of() : IntStream.of(map.encode()).boxed().toList());
+    }
+
+    KeyRouting toRouting(int shardCount) {
+        PartitionMap map = list.isEmpty()
+                ? Objects.requireNonNullElse(partitions, PartitionFormula.over(shardCount))
+                        .toMap(writeQueues)
+                : PartitionMap.decode(list.stream().mapToInt(Integer::intValue).toArray());
+        return new KeyRouting(writeQueues, isUnified, isCompacted, spreadsCompactedKeys, map);
     }
 
     /** The form of {@link FindOrCreateTopic} that the leaders of released versions know too. */

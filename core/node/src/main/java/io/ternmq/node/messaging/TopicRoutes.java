@@ -90,22 +90,34 @@ public final class TopicRoutes {
      * replication, or is not in its partition map.
      */
     public @Nullable ShardRoute local(String name) {
-        TopicConfig config = topics.configIn(broker.catalog(), name);
+        return local(name, topics.shared(name));
+    }
+
+    /** Returns the routes of all shards for one version of the topic, this shard's first. */
+    public List<ShardRoute> all(String name) {
+        Topic shared = topics.shared(name);
+        return Stream.concat(Stream.ofNullable(local(name, shared)), others(name, shared).stream())
+                .toList();
+    }
+
+    private @Nullable ShardRoute local(String name, @Nullable Topic shared) {
+        Topic topic = broker.catalog().topic(name);
+        TopicConfig config = config(shared, topic);
+        PartitionMap map = partitionMap(name, shared);
         if (config == null
-                || !partitionMap(name).hasShard(number)
+                || !map.hasShard(number)
                 || (name.equals(Names.TEMPLATE_TOPIC) && !identity.creation().topics())) {
             return null;
         }
-        Topic topic = broker.catalog().topic(name);
         return new ShardRoute(
                 identity.brokerName(),
                 identity.address(),
                 broker.replicas().proxy(),
                 broker.followerReads().addresses(number, 0),
                 0,
-                config.readQueues(),
-                topic == null ? config.readQueues() : broker.readableQueues(topic),
-                config.writeQueues(),
+                map.queueCount(number, config.readQueues()),
+                map.queueCount(number, topic == null ? config.readQueues() : broker.readableQueues(topic)),
+                map.queueCount(number, config.writeQueues()),
                 config.permission());
     }
 
@@ -113,19 +125,19 @@ public final class TopicRoutes {
      * Returns the topic's routes in the other shards. All their retired partitions count as readable, even empty ones.
      * The template topic has the shards of a new topic, because clients select the first partitions from its route.
      */
-    public List<ShardRoute> others(String name) {
+    private List<ShardRoute> others(String name, @Nullable Topic shared) {
         boolean isTemplate = name.equals(Names.TEMPLATE_TOPIC);
         // A leader of an older version rejects a send that needs the metadata shard to create its topic.
         if (isTemplate && (local(name) == null || !router.shards().stream().allMatch(TopicRoutes::isUpgraded))) {
             return List.of();
         }
         int newShardCount = isTemplate ? router.metadata().catalog().shardCount() : 0;
-        PartitionMap map = newShardCount > 0 ? PartitionMap.over(newShardCount) : partitionMap(name);
+        PartitionMap map = newShardCount > 0 ? PartitionMap.over(newShardCount) : partitionMap(name, shared);
         List<ShardRoute> routes = new ArrayList<>();
         for (PeerShard shard : broker.peerShards()) {
             Catalog catalog = isTemplate ? broker.catalog() : shard.catalog();
-            TopicConfig config = topics.configIn(catalog, name);
             Topic topic = catalog.topic(name);
+            TopicConfig config = config(shared, topic);
             if (config != null && map.hasShard(shard.number())) {
                 routes.add(new ShardRoute(
                         shard.brokerName(),
@@ -133,9 +145,9 @@ public final class TopicRoutes {
                         shard.proxyAddress(),
                         broker.followerReads().addresses(shard.number(), shard.portOffset()),
                         shard.portOffset(),
-                        config.readQueues(),
-                        topic == null ? config.readQueues() : topic.queueCount(),
-                        config.writeQueues(),
+                        map.queueCount(shard.number(), config.readQueues()),
+                        map.queueCount(shard.number(), topic == null ? config.readQueues() : topic.queueCount()),
+                        map.queueCount(shard.number(), config.writeQueues()),
                         config.permission()));
             }
         }
@@ -144,6 +156,15 @@ public final class TopicRoutes {
 
     private static boolean isUpgraded(ShardHandle shard) {
         return !shard.isReplicated() || ReplicaVersions.areUpgraded(shard.catalog());
+    }
+
+    /** Returns the configuration that a topic has, or will soon have, in a shard. */
+    private static @Nullable TopicConfig config(@Nullable Topic shared, @Nullable Topic own) {
+        return shared != null ? shared.config() : own == null ? null : own.config();
+    }
+
+    private PartitionMap partitionMap(String name, @Nullable Topic shared) {
+        return shared == null ? partitionMap(name) : topics.partitionMap(shared);
     }
 
     public PartitionMap partitionMap(String topic) {

@@ -13,10 +13,10 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Partitioner;
-import io.ternmq.shard.catalog.ShardCounts;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.ShardCountChanges;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.lease.Leases;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -310,7 +310,8 @@ final class MessagingTest {
     @ValueSource(booleans = {false, true})
     void aTopicKeepsToTheShardsOfItsMap(boolean isRemote) {
         try (var node = new MessagingFixture(3, isRemote)) {
-            node.<String>ask(0, outcome -> StateCommands.putSetting(ShardCounts.KEY, "0:2", outcome));
+            node.<Boolean>ask(
+                    0, outcome -> StateCommand.write(outcome, decision -> ShardCountChanges.set(decision, 2)));
             node.topic(ORDERS);
 
             for (int i = 0; i < 20; i++) {
@@ -331,7 +332,8 @@ final class MessagingTest {
     @Test
     void aKeyOfAShardThatTheServerHasLostIsRejected() {
         try (var node = new MessagingFixture(2, false)) {
-            node.<String>ask(0, outcome -> StateCommands.putSetting(ShardCounts.KEY, "0:3", outcome));
+            node.<Boolean>ask(
+                    0, outcome -> StateCommand.write(outcome, decision -> ShardCountChanges.set(decision, 3)));
             node.topic(ORDERS);
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "order-" + i)

@@ -52,6 +52,7 @@ public final class LegacyKeys {
         add(StateKind.RESTORE_ID, "TERN_BACKUP", "restore-id", 0);
         add(StateKind.RESTORE_POINT, "TERN_BACKUP", "restore-point", 0);
         add(StateKind.RETENTION_HOLD, "TERN_BACKUP", "retention-hold", 0);
+        add(StateKind.ADDED_SHARD, SettingKey.PARTITIONER, "added-shard", 0);
         add(StateKind.APPLIED_VERSION, "TERN_SHARDS", "version", 0);
         add(StateKind.VERSION_BASE, "TERN_SHARDS", "version-base", 0);
         add(StateKind.TOPICS_DELETED, "TERN_SHARDS", "topics-deleted", 0);
@@ -83,9 +84,7 @@ public final class LegacyKeys {
 
     /** Returns whether an entry of this namespace could be read as state. Clients cannot use it at any level. */
     public static boolean isReserved(String namespace) {
-        return BY_NAMESPACE.containsKey(namespace)
-                || namespace.equals(SettingKey.PARTITIONER)
-                || RESERVED_PREFIXES.stream().anyMatch(namespace::startsWith);
+        return BY_NAMESPACE.containsKey(namespace) || RESERVED_PREFIXES.stream().anyMatch(namespace::startsWith);
     }
 
     /** Returns the entry's key for a row whose kind {@linkplain #has has one}. */

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,13 +28,13 @@ public final class Catalog {
     private final ConcurrentHashMap<String, GroupConfig> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<SettingKey, String> settings = new ConcurrentHashMap<>();
     private final StateTable table = new StateTable();
-    private final PartitionMaps partitionMaps = new PartitionMaps();
     private final AtomicLong version = new AtomicLong();
     private final AtomicLong settingsVersion = new AtomicLong();
     private final Deletions deletedTopics = new Deletions();
     private final Deletions deletedGroups = new Deletions();
     private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
 
+    private volatile ShardCount shardCount = new ShardCount(0, 0);
     private volatile long position;
     private volatile FeatureLevel featureLevel = FeatureLevel.V0_1;
 
@@ -94,27 +95,57 @@ public final class Catalog {
      */
     public PartitionMap partitionMap(String name, int shardCount) {
         Topic topic = topics.get(name);
-        PartitionMap stored = topic == null ? null : storedPartitionMap(topic);
-        return stored == null ? PartitionMap.over(shardCount) : stored;
+        return topic == null ? PartitionMap.over(shardCount) : partitionMap(topic, shardCount);
+    }
+
+    /** Like {@link #partitionMap(String, int)}, for one version of a topic. */
+    public PartitionMap partitionMap(Topic topic, int shardCount) {
+        PartitionMap stored = storedPartitionMap(topic);
+        if (stored != null) {
+            return stored;
+        }
+        return Names.isShardedTopic(topic.name())
+                ? PartitionMap.uniform(shardCount, topic.queueCount())
+                : PartitionMap.over(shardCount);
+    }
+
+    /** Like {@link #partitionMap(String, int)}, but prefers another shard's copy that is ahead of this replica. */
+    public PartitionMap partitionMap(String name, int shardCount, Catalog other) {
+        Topic topic = topics.get(name);
+        Topic copy = other.topic(name);
+        PartitionMap map = topic == null ? PartitionMap.over(shardCount) : partitionMap(topic, shardCount);
+        boolean isAhead = copy != null
+                && (topic == null
+                        || copy.id() > topic.id()
+                        || (copy.id() == topic.id()
+                                && copy.fences().epoch() > topic.fences().epoch()));
+        return copy != null && isAhead ? Objects.requireNonNullElse(copy.map(), map) : map;
+    }
+
+    /** Returns what other shards store of the topic; null at a level at which they cannot. */
+    public Partitioning.@Nullable EncodedPartitioning sharedPartitioning(Topic topic) {
+        return featureLevel().isAtLeast(FeatureLevel.V0_2)
+                ? topic.partitioning().withMap(storedPartitionMap(topic)).encode()
+                : null;
     }
 
     /** Returns the shard count of new topics; 0 if none is stored. Call it on the metadata shard's catalog. */
     public int shardCount() {
-        return partitionMaps.counts().latest();
+        return shardCount.latest();
     }
 
     /** Like {@link #shardCount}, but 0 unless a shard was added to a running cluster. */
     public int addedShardCount() {
-        return partitionMaps.hasAddedShard() ? shardCount() : 0;
+        return table.contains(AddedShard.KEY) ? shardCount() : 0;
     }
 
     /** Returns whether the shard came after the first stored shard count. */
     public boolean isLaterShard(int number) {
-        return shardCount() > 0 && number >= partitionMaps.counts().first();
+        return shardCount() > 0 && number >= shardCount.first();
     }
 
     public @Nullable PartitionMap storedPartitionMap(Topic topic) {
-        return Names.isShardedTopic(topic.name()) ? partitionMaps.get(topic) : null;
+        return shardCount.mapOf(topic);
     }
 
     /** Returns the group's configuration, or null if the group was never configured or used. */
@@ -207,16 +238,15 @@ public final class Catalog {
     /** Publishes a setting; null removes it. Shard thread only. */
     public void publishSetting(SettingKey key, @Nullable String value) {
         put(settings, key, value);
-        if (precedesTopics(key)) {
-            partitionMaps.publish(key, value);
-            version.incrementAndGet();
-        }
         settingsVersion.incrementAndGet();
     }
 
-    /** Returns whether a setting says where a topic's keys go, so that it must be published before the topic. */
-    public static boolean precedesTopics(SettingKey key) {
-        return key.namespace().equals(SettingKey.PARTITIONER);
+    /** Call before {@link #publishTopic}, because a topic may use the new shards. Shard thread only. */
+    public void publishShardCount(ShardCount count) {
+        if (!count.equals(shardCount)) {
+            shardCount = count;
+            version.incrementAndGet();
+        }
     }
 
     private static <K, V> void put(Map<K, V> map, K key, @Nullable V value) {

@@ -45,6 +45,6 @@ public final class Destination {
     private static int queueOfKey(Map<String, String> properties, Topic topic) {
         String key =
                 topic.isPrioritized() ? properties.get(PropertyNames.SHARDING_KEY) : Partitioner.routingKey(properties);
-        return key == null || topic.config().writeQueues() == 0 ? -1 : Partitioner.unifiedQueue(topic, key);
+        return key == null || topic.writeQueues() == 0 ? -1 : Partitioner.unifiedQueue(topic, key);
     }
 }

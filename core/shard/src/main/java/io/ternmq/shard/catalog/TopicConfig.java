@@ -5,11 +5,11 @@ import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 
 /**
- * A topic's configuration.
+ * A topic's configuration, which is the same in every shard.
  *
  * @param name 1 to {@value #NAME_CHARS_MAX} characters
- * @param readQueues number of queues that consumers read; 1 to {@value #QUEUES_MAX}
- * @param writeQueues number of queues that producers write; 1 to {@value #QUEUES_MAX}
+ * @param readQueues the most queues that consumers read in a shard; 1 to {@value #QUEUES_MAX}
+ * @param writeQueues the most queues that producers write in a shard; 1 to {@value #QUEUES_MAX}
  * @param permission {@link Permission} bits
  * @param ordered whether the topic was declared globally ordered; only stored and reported to clients
  */
@@ -34,6 +34,10 @@ public record TopicConfig(
     /** Returns a readable and writable topic with the given number of queues. */
     public static TopicConfig of(String name, int queues) {
         return new TopicConfig(name, queues, queues, Permission.READ | Permission.WRITE, false, Map.of());
+    }
+
+    public TopicConfig withQueues(int queues) {
+        return new TopicConfig(name, queues, queues, permission, ordered, attributes);
     }
 
     public boolean isCompacted() {

@@ -133,7 +133,7 @@ public interface Decision {
     /** Returns a topic that the shard itself writes to. Creates it if it is missing, whatever the memory budget. */
     default Topic ensureTopic(TopicConfig config) {
         if (state().topics().get(config.name()) == null) {
-            state().topics().decidePut(config).ifPresent(this::append);
+            TopicChanges.create(this, config);
         }
         return Objects.requireNonNull(state().topics().get(config.name()));
     }

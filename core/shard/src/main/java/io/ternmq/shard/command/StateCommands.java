@@ -4,7 +4,6 @@ import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -12,7 +11,6 @@ import io.ternmq.shard.catalog.Attributes;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
-import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -22,7 +20,6 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
@@ -31,7 +28,6 @@ import io.ternmq.shard.state.StateWrite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -324,60 +320,25 @@ public final class StateCommands {
 
     /** Creates or updates a topic as part of another command. */
     public static Topic putTopic(Decision decision, TopicConfig config) {
+        return TopicChanges.put(decision, checked(decision, config));
+    }
+
+    /** Validates a topic's attributes, and returns the configuration to store. */
+    static TopicConfig checked(Decision decision, TopicConfig config) {
         Topic existing = decision.state().topics().get(config.name());
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
-        if (existing != null
-                && (config.writeQueues() != existing.config().writeQueues()
-                        || config.queueCount() > existing.queueCount())) {
-            FenceChanges.requireUpgraded(decision, existing);
-        }
-        return storeTopic(decision, Attributes.portable(config));
-    }
-
-    /**
-     * Like {@link #putTopic}, for a topic that the metadata shard has accepted, perhaps by an older version's rules.
-     *
-     * @param epoch the epoch of the topic's {@link Fences} in the metadata shard; null if an older node has sent the topic
-     */
-    public static void copyTopic(Decision decision, TopicConfig config, @Nullable Integer epoch) {
-        Topic topic = storeTopic(decision, config);
-        if (epoch != null) {
-            FenceChanges.copyEpoch(decision, topic, epoch);
-        }
-    }
-
-    private static Topic storeTopic(Decision decision, TopicConfig config) {
-        Topic existing = decision.state().topics().get(config.name());
-        if (existing == null) {
-            rejectIfBeingDeleted(decision, Deletion.Kind.TOPIC, config.name());
-        }
-        requireMemory(decision, config);
-        if (existing == null) {
-            beginUnifiedMapping(decision);
-        } else {
-            boolean isExtended = PartitionMapChanges.beforeChange(decision, existing, config);
-            if (isExtended || config.writeQueues() != existing.config().writeQueues()) {
-                FenceChanges.beginEpoch(decision, existing);
-            }
-        }
-        decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
-        return Objects.requireNonNull(decision.state().topics().get(config.name()));
-    }
-
-    /** Makes the topics that are created from now on use the {@linkplain Partitioner unified mapping}. */
-    public static void beginUnifiedMapping(Decision decision) {
-        if (decision.state().settings().get(Partitioner.FIRST_UNIFIED_QUEUE) == null) {
-            int nextQueueNo = decision.state().topics().createdQueueCount();
-            append(decision, new SettingPut(Partitioner.FIRST_UNIFIED_QUEUE, Integer.toString(nextQueueNo)));
-        }
+        return Attributes.portable(config);
     }
 
     /**
      * Creates or updates topics and groups, whose names differ, as part of another command. A command does not see the
-     * settings that it writes, so an earlier one must have called {@link #beginUnifiedMapping}.
+     * settings that it writes, so an earlier one must have called {@link TopicChanges#beginUnifiedMapping}.
+     *
+     * @param totals by name, the partition counts of the topics that are counted over all shards
      */
-    public static void putAll(Decision decision, List<TopicConfig> topics, List<GroupConfig> groups) {
+    public static void putAll(
+            Decision decision, List<TopicConfig> topics, Map<String, Integer> totals, List<GroupConfig> groups) {
         long bytes = 0;
         int addedQueues = 0;
         for (TopicConfig topic : topics) {
@@ -386,8 +347,13 @@ public final class StateCommands {
                     topic, existing == null ? Map.of() : existing.config().attributes());
             rejectIfInvalid(problem == null ? null : "topic " + topic.name() + ": " + problem);
             int known = existing == null ? 0 : existing.queueCount();
-            bytes += HeapBytes.ofTopic(topic, Math.max(known, topic.queueCount())) - HeapBytes.of(existing);
-            addedQueues += Math.max(0, topic.queueCount() - known);
+            Integer total = totals.get(topic.name());
+            int shards = TopicChanges.hasRecords(decision)
+                    ? Math.max(1, decision.state().shardCount().latest())
+                    : 1;
+            int queues = total == null ? topic.queueCount() : (total - 1) / shards + 1;
+            bytes += HeapBytes.ofTopic(topic, Math.max(known, queues)) - HeapBytes.of(existing);
+            addedQueues += Math.max(0, queues - known);
         }
         for (GroupConfig group : groups) {
             GroupConfig existing = decision.state().groups().get(group.name());
@@ -404,7 +370,10 @@ public final class StateCommands {
         }
         decision.requireSpace(Decision.RECORDS_BYTES + Math.max(0, bytes));
         groups.forEach(group -> putGroup(decision, group));
-        topics.forEach(topic -> putTopic(decision, topic));
+        for (TopicConfig topic : topics) {
+            Integer total = totals.get(topic.name());
+            Topic unused = total == null ? putTopic(decision, topic) : TopicTotals.put(decision, topic, total);
+        }
         groups.forEach(group -> decision.ensureTopic(TopicTemplate.retryTopic(group)));
     }
 
@@ -414,11 +383,10 @@ public final class StateCommands {
      *
      * @throws RejectedException if it does not fit
      */
-    public static void requireMemory(Decision decision, TopicConfig config) {
-        String name = config.name();
-        Topic existing = decision.state().topics().get(name);
-        int queueCount = Math.max(config.queueCount(), existing == null ? 0 : existing.queueCount());
-        long bytes = HeapBytes.ofTopic(config, queueCount) - HeapBytes.of(existing);
+    static void requireMemory(Decision decision, Topic topic, @Nullable Topic existing) {
+        String name = topic.name();
+        int queueCount = topic.queueCount();
+        long bytes = HeapBytes.of(topic) - HeapBytes.of(existing);
         String group = Names.isRetryTopic(name)
                 ? Names.groupOfRetryTopic(name)
                 : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
@@ -479,7 +447,7 @@ public final class StateCommands {
     }
 
     /** A shard that has not applied a deletion yet would accept messages or offsets for the successor, and lose them. */
-    private static void rejectIfBeingDeleted(Decision decision, Deletion.Kind kind, String name) {
+    static void rejectIfBeingDeleted(Decision decision, Deletion.Kind kind, String name) {
         if (decision.state().table().contains(kind.tombstone(name))) {
             throw new RejectedException(
                     ErrorCode.BUSY,

@@ -12,6 +12,7 @@ import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.state.DelayCursors;
 import io.ternmq.shard.state.ShardState;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -55,7 +56,10 @@ public final class TopicDeletion {
                 || hasDelayed(decision)
                 || IntStream.of(deleted.queueNos()).anyMatch(queueNo -> decision.nextOffset(queueNo) > 0);
         decision.requireSpace(Decision.RECORDS_BYTES);
-        PartitionMapChanges.beforeDeletion(decision, deleted.topic());
+        state.topics()
+                .legacy()
+                .delete(Objects.requireNonNull(state.topics().get(deleted.topic())))
+                .forEach(decision::append);
         decision.append(deleted);
         long position = decision.lastRecordPosition();
         forgetOldest(decision, DeletedTopics.key(deleted.topic()));

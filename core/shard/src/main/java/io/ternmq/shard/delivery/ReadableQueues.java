@@ -18,7 +18,7 @@ public final class ReadableQueues {
     /** Returns the number of queues to read, starting from queue 0. */
     public int count(Topic topic) {
         int count = topic.queueCount();
-        while (count > topic.config().readQueues() && isEmpty(topic.queueNo(count - 1))) {
+        while (count > topic.readQueues() && isEmpty(topic.queueNo(count - 1))) {
             count--;
         }
         return count;

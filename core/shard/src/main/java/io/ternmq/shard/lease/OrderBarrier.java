@@ -29,7 +29,6 @@ final class OrderBarrier {
     /** The last known committed offset by queue. A lower one means that the group was reset. */
     private final Int2ObjectHashMap<Long> offsets = new Int2ObjectHashMap<>();
 
-    private String stored = "";
     private Fences fences = Fences.NONE;
     private OrderGate gate = OrderGate.OPEN;
     private boolean isOpen;
@@ -46,13 +45,12 @@ final class OrderBarrier {
     }
 
     /**
-     * @param storedFences the stored form of the topic's fences
+     * @param current the topic's fences
      * @param local finds what is unfinished in this shard
      */
-    void refresh(String storedFences, Function<Fences.Fence, Unfinished> local, PeerProgress peers, long nowMs) {
-        if (!storedFences.equals(stored)) {
-            stored = storedFences;
-            fences = Fences.parse(stored);
+    void refresh(Fences current, Function<Fences.Fence, Unfinished> local, PeerProgress peers, long nowMs) {
+        if (!current.equals(fences)) {
+            fences = current;
             forgetRemote();
         }
         if (!isOpen) {

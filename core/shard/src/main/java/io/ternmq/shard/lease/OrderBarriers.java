@@ -4,7 +4,6 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicFences;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupDeleted;
@@ -49,14 +48,13 @@ final class OrderBarriers {
     @Nullable
     OrderBarrier closed(TopicLeases topicLeases, Decision decision) {
         Topic topic = decision.state().topics().get(topicLeases.name());
-        String fences = topic == null ? null : decision.state().settings().get(TopicFences.key(topic));
-        if (topic == null || fences == null) {
+        if (topic == null || topic.fences().epoch() == 0) {
             return null;
         }
         String group = topicLeases.group();
         OrderBarrier barrier = barriers.computeIfAbsent(
                 new Key(group, topic.name()), key -> new OrderBarrier(leases, key.group, key.topic));
-        barrier.refresh(fences, fence -> unfinished(group, topic, fence), peers, decision.nowMs());
+        barrier.refresh(topic.fences(), fence -> unfinished(group, topic, fence), peers, decision.nowMs());
         topicLeases.setBarrier(barrier.isOpen() ? null : barrier);
         return barrier.isOpen() ? null : barrier;
     }
@@ -70,7 +68,7 @@ final class OrderBarriers {
         // The response follows this batch's commit. If a failover could lose an acknowledgement that it reports, that
         // message would be redelivered after its successors.
         progress.requestFlush();
-        Fences fences = Fences.parse(state.settings().get(TopicFences.key(topic)));
+        Fences fences = topic.fences();
         return epochs.stream()
                 .map(epoch -> {
                     Fences.Fence fence = fences.since(epoch);

@@ -107,7 +107,7 @@ final class TopicLeases {
 
     /** Returns the next starting queue, round-robin, so that no queue starves. */
     int nextRotation(int count) {
-        rotation = (rotation + 1) % count;
+        rotation = (rotation + 1) % Math.max(1, count);
         return rotation;
     }
 

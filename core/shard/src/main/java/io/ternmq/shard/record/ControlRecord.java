@@ -40,7 +40,7 @@ public sealed interface ControlRecord
     static ControlRecord decode(int kind, DirectBuffer buffer, int index, int length) {
         RecordInput in = new RecordInput(buffer, index, length);
         return switch (kind) {
-            case TopicPut.KIND -> TopicPut.decode(in);
+            case TopicPut.KIND, TopicPut.KIND_WITH_PART -> TopicPut.decode(in);
             case TopicDeleted.KIND -> TopicDeleted.decode(in);
             case GroupPut.KIND -> GroupPut.decode(in);
             case GroupDeleted.KIND -> new GroupDeleted(in.string());

@@ -120,7 +120,7 @@ final class Survey {
         }
         countEnd = NOT_YET;
         dropEnd = NOT_YET;
-        if (++nextQueueId == topic.topic().queueCount()) {
+        if (++nextQueueId >= topic.topic().queueCount()) {
             nextQueueId = 0;
             nextTopic++;
         }

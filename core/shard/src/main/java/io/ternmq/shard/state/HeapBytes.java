@@ -2,6 +2,8 @@ package io.ternmq.shard.state;
 
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.Fences;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -52,7 +54,15 @@ public final class HeapBytes {
     }
 
     public static long of(@Nullable Topic topic) {
-        return topic == null ? 0 : ofTopic(topic.config(), topic.queueCount());
+        if (topic == null) {
+            return 0;
+        }
+        PartitionMap map = topic.map();
+        long bytes = ofTopic(topic.config(), topic.queueCount()) + (map == null ? 0 : map.heapBytes());
+        for (Fences.Fence fence : topic.fences().all()) {
+            bytes += MAP_ENTRY + 4L * Long.BYTES * fence.ends().size();
+        }
+        return bytes;
     }
 
     public static long of(@Nullable GroupConfig group) {

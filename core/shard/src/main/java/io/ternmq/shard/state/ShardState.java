@@ -6,8 +6,10 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.legacy.LegacyState;
+import io.ternmq.shard.legacy.LegacyTopics;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.DelayCursorMoved;
 import io.ternmq.shard.record.FeatureLevelRaised;
@@ -59,11 +61,11 @@ public final class ShardState {
     /** The number of checkpoint slices; fixed by the checkpoint format. */
     public static final int SLICE_COUNT = TIMER_SLICES + Timers.SLICE_COUNT;
 
-    private final TopicTable topics = new TopicTable();
     private final GroupTable groups = new GroupTable();
     private final Progress progress = new Progress();
     private final DelayCursors delayCursors = new DelayCursors();
     private final Settings settings = new Settings();
+    private final TopicTable topics = new TopicTable(new LegacyTopics(settings::get));
     private final HalfMessages halfMessages = new HalfMessages();
     private final LeaseTable leases = new LeaseTable();
     private final Timers timers = new Timers();
@@ -90,6 +92,10 @@ public final class ShardState {
 
     public TopicTable topics() {
         return topics;
+    }
+
+    public ShardCount shardCount() {
+        return ShardCount.of(table(), settings::get);
     }
 
     public GroupTable groups() {
@@ -273,10 +279,8 @@ public final class ShardState {
     }
 
     private void publishChanges(Catalog catalog) {
+        catalog.publishShardCount(shardCount());
         if (!changedTopics.isEmpty()) {
-            changedSettings.stream()
-                    .filter(Catalog::precedesTopics)
-                    .forEach(key -> catalog.publishSetting(key, settings.get(key)));
             deletedTopics.forEach(catalog::topicDeleted);
             deletedTopics.clear();
             changedTopics.forEach(name -> catalog.publishTopic(name, topics.get(name)));
@@ -350,6 +354,7 @@ public final class ShardState {
             }
         } else if (slice == SETTING_SLICE) {
             settings.restore(in);
+            topics.onSettingsRestored();
         } else if (slice < LEASE_SLICES) {
             halfMessages.restore(slice - HALF_SLICES, in);
         } else if (slice < TIMER_SLICES) {
@@ -417,9 +422,11 @@ public final class ShardState {
         } else if (position >= stamps[SETTING_SLICE]) {
             if (record instanceof SettingPut put) {
                 settings.apply(put);
+                topics.onSetting(put.key(), changedTopics::add);
                 changedSettings.add(put.key());
             } else if (record instanceof SettingDeleted deleted) {
                 settings.apply(deleted);
+                topics.onSetting(deleted.key(), changedTopics::add);
                 changedSettings.add(deleted.key());
             } else if (record instanceof StateChanged change) {
                 settings.apply(change);

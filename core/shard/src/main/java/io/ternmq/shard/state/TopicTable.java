@@ -2,8 +2,12 @@ package io.ternmq.shard.state;
 
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.legacy.LegacyTopics;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.TopicDeleted;
@@ -13,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +32,41 @@ public final class TopicTable {
     private final List<Map<String, Topic>> buckets = StateBuckets.maps();
     private final QueueNumberSet liveQueues = new QueueNumberSet();
     private final QueueNumberSet compactedQueues = new QueueNumberSet();
+    private final LegacyTopics legacy;
+
+    /** The {@linkplain Topic#isTranslated translated} topics by their first queue number. */
+    private final Int2ObjectHashMap<Topic> translated = new Int2ObjectHashMap<>();
+
+    /** The partitions of all lists, by shard. */
+    private long[] loads = {};
+
+    /** The queues of the sharded topics that have no list. */
+    private long unlistedLoad;
+
     private int nextQueueNo;
     private int ownRetentionCount;
     private long retentionVersion;
     private long heapBytes;
+
+    TopicTable(LegacyTopics legacy) {
+        this.legacy = legacy;
+    }
+
+    public LegacyTopics legacy() {
+        return legacy;
+    }
+
+    /** Returns some of the topics that are still stored in the forms of version 0.1. */
+    public List<Topic> translated(int countMax) {
+        return translated.values().stream().limit(countMax).toList();
+    }
+
+    /** Returns the number of partitions in each shard that new partitions may use. */
+    public long[] loads(ShardCount shards) {
+        long[] all = Arrays.copyOf(loads, Math.max(1, shards.latest()));
+        Arrays.setAll(all, shard -> all[shard] + (shard < shards.first() ? unlistedLoad : 0));
+        return all;
+    }
 
     public @Nullable Topic get(String name) {
         return bucket(name).get(name);
@@ -85,36 +122,49 @@ public final class TopicTable {
         return (long) liveQueues.runCount() * QueueIndex.ROWS_PER_CHUNK;
     }
 
-    /**
-     * Returns the record to append, or empty if nothing would change. The configuration is not validated. Queues are
-     * only ever added, so a shrinking topic keeps its messages.
-     */
-    public Optional<TopicPut> decidePut(TopicConfig config) {
-        Topic known = get(config.name());
-        if (known != null && known.config().equals(config)) {
-            return Optional.empty();
-        }
-        int knownCount = known == null ? 0 : known.queueCount();
-        int[] queueNos = known == null ? new int[0] : known.queueNos();
-        queueNos = Arrays.copyOf(queueNos, Math.max(knownCount, config.queueCount()));
+    /** Returns the topic's queue numbers, extended by unused ones to a count. Queues are only ever added. */
+    public int[] queueNosFor(String name, int count) {
+        Topic known = get(name);
+        int[] queueNos = known == null ? new int[0] : known.reservedQueueNos();
+        int knownCount = queueNos.length;
+        queueNos = Arrays.copyOf(queueNos, Math.max(knownCount, Math.max(1, count)));
         for (int i = knownCount; i < queueNos.length; i++) {
             queueNos[i] = Math.addExact(nextQueueNo, i - knownCount);
         }
-        return Optional.of(new TopicPut(config, queueNos));
+        return queueNos;
     }
 
     /** Returns the record to append, or empty if the topic does not exist. */
     public Optional<TopicDeleted> decideDelete(String name) {
         Topic topic = get(name);
-        return topic == null ? Optional.empty() : Optional.of(new TopicDeleted(name, topic.queueNos()));
+        return topic == null ? Optional.empty() : Optional.of(new TopicDeleted(name, topic.reservedQueueNos()));
     }
 
     long heapBytes() {
         return heapBytes + (long) liveQueues.runCount() * CHUNK_HEAP_BYTES;
     }
 
+    /** Translates the topics again that a changed setting describes, and reports their names. */
+    void onSetting(SettingKey key, Consumer<String> changed) {
+        if (LegacyTopics.describesTopics(key)) {
+            int subject = LegacyTopics.subjectOf(key);
+            List<Topic> described = subject == LegacyTopics.ALL_TOPICS
+                    ? translated(Integer.MAX_VALUE)
+                    : Stream.ofNullable(translated.get(subject)).toList();
+            for (Topic topic : described) {
+                apply(TopicPut.of(topic));
+                changed.accept(topic.name());
+            }
+        }
+    }
+
+    /** A checkpoint has the settings after the topics. */
+    void onSettingsRestored() {
+        translated(Integer.MAX_VALUE).forEach(topic -> apply(TopicPut.of(topic)));
+    }
+
     void apply(TopicPut put) {
-        Topic topic = new Topic(put.config(), put.queueNos());
+        Topic topic = legacy.read(put);
         replaced(bucket(topic.name()).put(topic.name(), topic), topic);
         reserveQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
@@ -130,7 +180,7 @@ public final class TopicTable {
     void rollBack(TopicPut put, @Nullable Topic before) {
         apply(new TopicDeleted(put.config().name(), put.queueNos()));
         if (before != null) {
-            apply(new TopicPut(before.config(), before.queueNos()));
+            apply(TopicPut.of(before));
         }
     }
 
@@ -142,7 +192,27 @@ public final class TopicTable {
         }
     }
 
+    private void addLoad(Topic topic, long sign) {
+        PartitionMap map = topic.map();
+        if (map == null) {
+            unlistedLoad += Names.isShardedTopic(topic.name()) ? sign * topic.queueCount() : 0;
+        } else {
+            loads = Arrays.copyOf(loads, Math.max(loads.length, map.shardLimit()));
+            map.shards().forEach(shard -> loads[shard] += sign * map.queueCount(shard));
+        }
+    }
+
     private void replaced(@Nullable Topic before, @Nullable Topic after) {
+        if (before != null) {
+            addLoad(before, -1);
+            translated.remove(before.queueNo(0));
+        }
+        if (after != null) {
+            addLoad(after, 1);
+            if (after.isTranslated()) {
+                translated.put(after.queueNo(0), after);
+            }
+        }
         heapBytes += HeapBytes.of(after) - HeapBytes.of(before);
         TopicRetention was = before == null ? TopicRetention.NONE : before.retention();
         TopicRetention is = after == null ? TopicRetention.NONE : after.retention();
@@ -154,7 +224,7 @@ public final class TopicTable {
 
     void write(int bucket, RecordOutput out) {
         out.intValue(nextQueueNo).intValue(buckets.get(bucket).size());
-        buckets.get(bucket).values().forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
+        buckets.get(bucket).values().forEach(topic -> TopicPut.of(topic).encode(out));
     }
 
     void restore(RecordInput in) {

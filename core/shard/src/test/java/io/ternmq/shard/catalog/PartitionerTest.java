@@ -3,11 +3,16 @@ package io.ternmq.shard.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.shard.legacy.LegacyTopics;
+import io.ternmq.shard.record.TopicPut;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PartitionerTest {
@@ -40,15 +45,13 @@ class PartitionerTest {
             @ForAll @IntRange(min = 1, max = 1_024) int queues,
             @ForAll boolean isUnified) {
         PartitionMap map = PartitionMap.over(shards);
-        Catalog catalog = new Catalog();
-        catalog.publishSetting(Partitioner.FIRST_UNIFIED_QUEUE, isUnified ? "0" : null);
 
         int partition = Partitioner.partition(map, key, queues, isUnified);
 
         assertThat(map.shard(partition)).isEqualTo(Released.shard(key, shards, queues, isUnified));
         assertThat(map.queue(partition))
                 .isEqualTo(Released.queue(key, queues, isUnified))
-                .isEqualTo(Partitioner.queue(catalog, topic(0, queues), key));
+                .isEqualTo(Partitioner.queue(topic(0, queues, isUnified ? "0" : null), key));
     }
 
     /** The key functions of that release, which its nodes and clients still use. Do not change them. */
@@ -87,18 +90,32 @@ class PartitionerTest {
 
     @Property(seed = "1")
     void aTopicFromBeforeTheMarkKeepsItsMapping(@ForAll String key) {
-        Catalog catalog = new Catalog();
-        assertThat(Partitioner.queue(catalog, topic(10, 8), key)).isEqualTo(Partitioner.legacyQueue(key, 8));
 
-        catalog.publishSetting(Partitioner.FIRST_UNIFIED_QUEUE, "18");
-
-        assertThat(Partitioner.queue(catalog, topic(10, 8), key)).isEqualTo(Partitioner.legacyQueue(key, 8));
-        assertThat(Partitioner.isUnified(catalog, topic(18, 8))).isTrue();
+        assertThat(Partitioner.queue(topic(10, 8, null), key)).isEqualTo(Partitioner.legacyQueue(key, 8));
+        assertThat(Partitioner.queue(topic(10, 8, "18"), key)).isEqualTo(Partitioner.legacyQueue(key, 8));
+        assertThat(topic(18, 8, "18").partitioning().isUnified()).isTrue();
     }
 
-    private static Topic topic(int firstQueueNo, int queues) {
-        return new Topic(
-                TopicConfig.of("orders", queues),
-                IntStream.range(firstQueueNo, firstQueueNo + queues).toArray());
+    @Property(seed = "1", tries = 300)
+    void aKeyOfAnUnevenTopicGoesWhereClientsHashItOverTheRoute(@ForAll String key, @ForAll long seed) {
+        var random = new Random(seed);
+        PartitionMap map = PartitionMap.of(
+                random.ints(1 + random.nextInt(40), 0, 1 + random.nextInt(32)).toArray());
+        int queues = 1 + random.nextInt(map.queuesMax());
+        List<Integer> route = IntStream.range(0, map.count())
+                .filter(partition -> map.queue(partition) < queues)
+                .boxed()
+                .sorted(Comparator.comparing(partition -> "broker-a-shard-" + map.shard(partition)))
+                .toList();
+
+        assertThat(Partitioner.partition(map, key, queues, true))
+                .isEqualTo(route.get(Math.floorMod(Released.spread(key), route.size())));
+    }
+
+    private static Topic topic(int firstQueueNo, int queues, @Nullable String firstUnified) {
+        return new LegacyTopics(key -> key.equals(LegacyTopics.FIRST_UNIFIED_QUEUE) ? firstUnified : null)
+                .read(new TopicPut(
+                        TopicConfig.of("orders", queues),
+                        IntStream.range(firstQueueNo, firstQueueNo + queues).toArray()));
     }
 }

@@ -25,6 +25,7 @@ import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.record.TopicPut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -65,13 +66,6 @@ class ShardStateTest {
         fixture.putTopic("orders", 1);
         assertThat(fixture.topic("orders").queueNos()).containsExactly(0, 1, 3, 4);
         assertThat(fixture.topic("orders").config().readQueues()).isEqualTo(1);
-    }
-
-    @Test
-    void puttingAnUnchangedValueYieldsNoRecord() {
-        fixture.putTopic("orders", 2);
-        assertThat(fixture.state.topics().decidePut(TopicConfig.of("orders", 2)))
-                .isEmpty();
     }
 
     @Test
@@ -152,7 +146,7 @@ class ShardStateTest {
         }
 
         void putTopic(String name, int queues) {
-            state.topics().decidePut(TopicConfig.of(name, queues)).ifPresent(this::apply);
+            apply(new TopicPut(TopicConfig.of(name, queues), state.topics().queueNosFor(name, queues)));
         }
 
         void deleteTopic(String name) {
@@ -250,11 +244,7 @@ class ShardStateTest {
             }
             parts.add("due " + state.halfMessages().due(Long.MAX_VALUE, 1_000) + " of "
                     + state.halfMessages().count());
-            parts.add("next "
-                    + state.topics()
-                            .decidePut(TopicConfig.of("fresh", 1))
-                            .orElseThrow()
-                            .queueNos()[0]);
+            parts.add("next " + state.topics().queueNosFor("fresh", 1)[0]);
             for (int queueNo = 0; queueNo < 200; queueNo++) {
                 parts.add(String.valueOf(state.topics().isLive(queueNo)));
             }

@@ -23,9 +23,7 @@ import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.attribute.MessageType;
-import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Handles route and assignment queries. If a request names the endpoints that the client connected to, the response
@@ -70,7 +68,7 @@ public final class RouteHandlers {
         }
         Endpoints endpoints = endpoints(request.getEndpoints());
         routes.whenReplicated(topic, grpcCall, () -> {
-            for (TopicRoutes.ShardRoute shard : shards(topic)) {
+            for (TopicRoutes.ShardRoute shard : routes.all(topic)) {
                 queue.setBroker(broker(endpoints, shard));
                 for (int id = 0; id < Math.max(shard.readQueues(), shard.writeQueues()); id++) {
                     response.addMessageQueues(queue.setId(id).setPermission(permission(shard, id)));
@@ -78,11 +76,6 @@ public final class RouteHandlers {
             }
             grpcCall.respond(response.build());
         });
-    }
-
-    private List<TopicRoutes.ShardRoute> shards(String topic) {
-        return Stream.concat(Stream.ofNullable(routes.local(topic)), routes.others(topic).stream())
-                .toList();
     }
 
     /**
@@ -106,20 +99,17 @@ public final class RouteHandlers {
         String topic = NameRules.existing(request.getTopic(), routes);
         boolean isOrdered =
                 members.settings(NameRules.group(request.getGroup())).ordered();
-        TopicRoutes.ShardRoute local = routes.local(topic);
-        if (local == null || !local.isReadable()) {
+        if (routes.all(topic).stream().noneMatch(TopicRoutes.ShardRoute::isReadable)) {
             throw new CallRejectedException(Code.FORBIDDEN, "no readable queue");
         }
-        List<Integer> ids =
-                isOrdered ? IntStream.range(0, local.readQueues()).boxed().toList() : List.of(ANY_QUEUE);
         Endpoints endpoints = endpoints(request.getEndpoints());
-        MessageQueue.Builder queue =
-                MessageQueue.newBuilder().setTopic(request.getTopic()).setPermission(permission(local, 0));
+        MessageQueue.Builder queue = MessageQueue.newBuilder().setTopic(request.getTopic());
         routes.whenReplicated(topic, grpcCall, () -> {
             QueryAssignmentResponse.Builder response =
                     QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-            for (TopicRoutes.ShardRoute shard : shards(topic)) {
-                queue.setBroker(broker(endpoints, shard));
+            for (TopicRoutes.ShardRoute shard : routes.all(topic)) {
+                queue.setBroker(broker(endpoints, shard)).setPermission(permission(shard, 0));
+                IntStream ids = isOrdered ? IntStream.range(0, shard.readQueues()) : IntStream.of(ANY_QUEUE);
                 ids.forEach(
                         id -> response.addAssignments(Assignment.newBuilder().setMessageQueue(queue.setId(id))));
             }

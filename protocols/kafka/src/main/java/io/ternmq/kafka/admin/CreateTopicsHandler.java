@@ -16,7 +16,7 @@ import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.partition.PartitionTotals;
+import io.ternmq.protocol.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -103,7 +103,7 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
                     KafkaError.INVALID_REPLICATION_FACTOR,
                     "replication factor: " + topic.replicationFactor() + " (expected: -1, or 1 or more)");
         }
-        AdminRejection.check(KafkaError.INVALID_PARTITIONS, () -> PartitionTotals.create(partitions, 1));
+        AdminRejection.check(KafkaError.INVALID_PARTITIONS, () -> PartitionMap.checkTotal(partitions));
     }
 
     private UUID store(ServerAdmin admin, String name, int partitions, Map<String, String> attributes) {

@@ -9,7 +9,6 @@ import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.messaging.TopicPartitions;
-import io.ternmq.protocol.partition.PartitionTotals;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -72,7 +71,8 @@ final class TopicsHandler {
                         throw assignmentsRejected();
                     }
                     String name = NameEscaping.escape(topic.name());
-                    if (request.validateOnly()) {
+                    // Kafka's clients count retired partitions too.
+                    if (request.validateOnly() || hasPartitions(name, topic.count())) {
                         caller.principal().requireManageTopic(name);
                         checkGrowth(name, topic.count());
                     } else {
@@ -92,11 +92,7 @@ final class TopicsHandler {
         if (topic == null) {
             throw RejectedException.unknownTopic(name);
         }
-        int queues = topic.queue(topic.count() - 1) + 1;
-        AdminRejection.check(
-                KafkaError.INVALID_PARTITIONS,
-                () -> PartitionTotals.grow(
-                        topic.map(), queues, total, topics.directory().shardCount()));
+        topics.directory().checkGrowth(topic, total);
     }
 
     private boolean hasPartitions(String name, int count) {

@@ -136,8 +136,8 @@ final class ResponseConverter {
                 records.setBytes(at + MessageRecordLayout.storeHost(sysFlag), hostBytes);
             }
             PartitionMap map = isMerged ? dialer.partitionMap(topic(records, at, sysFlag)) : null;
-            if (map != null && map.hasShard(shard)) {
-                int queueId = at + MessageRecordLayout.QUEUE_ID;
+            int queueId = at + MessageRecordLayout.QUEUE_ID;
+            if (map != null && records.getInt(queueId) < map.queueCount(shard)) {
                 records.setInt(queueId, map.partition(shard, records.getInt(queueId)));
             }
         }
@@ -151,13 +151,13 @@ final class ResponseConverter {
         return records.toString(at + lengthBytes, length, StandardCharsets.UTF_8);
     }
 
-    /** A queue of a shard outside its topic's map keeps its broker name, which the client does not know. */
+    /** A queue outside its topic's map keeps its broker name, which the client does not know. */
     private GatewayFrame mergeQueues(GatewayFrame frame, int shard) {
         String start = "{\"brokerName\":\"" + ShardAddressing.mergedName(dialer.brokerName(0)) + "\",";
         return frame.withText(QUEUE.matcher(frame.text()).replaceAll(queue -> {
             PartitionMap map = dialer.partitionMap(queue.group(3));
             return Matcher.quoteReplacement(
-                    map.hasShard(shard)
+                    Integer.parseInt(queue.group(2)) < map.queueCount(shard)
                             ? start + Objects.requireNonNullElse(queue.group(1), "") + "\"queueId\":"
                                     + map.partition(shard, Integer.parseInt(queue.group(2)))
                             : queue.group());

@@ -11,6 +11,7 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ShardAddressing;
 import io.ternmq.remoting.context.RemotingContext;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,11 +52,14 @@ public final class RouteRequests {
     private void route(Exchange exchange, String topic, boolean isRocketMq) {
         List<JsonBody> allQueues = new ArrayList<>();
         List<JsonBody> brokers = new ArrayList<>();
-        TopicRoutes.ShardRoute local = routes.local(topic);
+        List<TopicRoutes.ShardRoute> all = routes.all(topic);
+        TopicRoutes.ShardRoute local =
+                all.isEmpty() || !all.get(0).brokerName().equals(context.brokerName()) ? null : all.get(0);
         boolean isMerged = exchange.connection().mergedShardCount() > 0;
         boolean isTemplate = topic.equals(Names.TEMPLATE_TOPIC);
-        List<TopicRoutes.ShardRoute> others =
-                isForTopicCreation(topic) || (isTemplate && isMerged) ? List.of() : routes.others(topic);
+        List<TopicRoutes.ShardRoute> others = isForTopicCreation(topic) || (isTemplate && isMerged)
+                ? List.of()
+                : all.subList(local == null ? 0 : 1, all.size());
         // RocketMQ's producers expect a new topic to have as many queues per broker name as the template can read.
         boolean listsProxyReads = isTemplate && isRocketMq && !others.isEmpty();
         if (local == null && isForTopicCreation(topic)) {
@@ -123,10 +127,10 @@ public final class RouteRequests {
                 .mapToInt(TopicRoutes.ShardRoute::readableQueues)
                 .max()
                 .orElse(0);
-        int writeQueues = shards.stream()
-                .mapToInt(TopicRoutes.ShardRoute::writeQueues)
-                .min()
-                .orElse(0);
+        // The shards of a topic without a list can differ, and a queue is offered only if all of them have it.
+        IntSummaryStatistics writes =
+                shards.stream().mapToInt(TopicRoutes.ShardRoute::writeQueues).summaryStatistics();
+        int writeQueues = map.activeCount(writes.getMax()) == writes.getSum() ? writes.getMax() : writes.getMin();
         queues.add(queues(
                 ownName(exchange),
                 map.partitionCount(readQueues),

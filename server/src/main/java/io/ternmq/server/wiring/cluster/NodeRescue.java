@@ -15,7 +15,7 @@ import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.ReplicationFactor;
-import io.ternmq.shard.catalog.ShardCounts;
+import io.ternmq.shard.catalog.ShardCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public record NodeRescue(
         }
         try (ShardLog log =
                 ShardLog.open(storage, DiskDirectory.open(DataDirectory.shard(data)), clock, ShardListener.NO_OP)) {
-            return ShardCounts.parse(log.setting(ShardCounts.KEY)).latest();
+            return ShardCount.of(log.table(), log::setting).latest();
         } finally {
             DirectoryOwner.of(data).takeAll();
         }

@@ -7,6 +7,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
@@ -102,7 +103,15 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public TopicView growToTotal(String name, int partitions) {
-        return changed(calls.metadata().topics().growToTotal(name, partitions));
+        TopicView grown = calls.metadata().topics().growToTotal(name, partitions);
+        // The settings do not show a shard's lag if the most queues in a shard stay the same.
+        calls.push()
+                .definitions(
+                        name,
+                        calls.shards().stream()
+                                .filter(shard -> shard.number() > 0 && shard.state() != ShardHandle.State.LEADERLESS)
+                                .toList());
+        return changed(grown);
     }
 
     @Override

@@ -1,7 +1,6 @@
-package io.ternmq.shard.catalog;
+package io.ternmq.protocol.legacy;
 
 import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.protocol.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -9,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shard counts with which topics were created. The metadata shard never reuses a queue number, so the number of a
- * topic's first queue tells when it was created. A new topic thus has its {@link PartitionMap} without a record of its
+ * topic's first queue tells when it was created. A new topic thus has its {@link PartitionFormula} without a record of its
  * own, even if a node of an older version creates it. Immutable.
  */
 public final class ShardCounts {
     /** Its value {@code 0:2,96:3} means two shards from queue number 0 on, and three from queue number 96 on. */
     public static final SettingKey KEY = new SettingKey(SettingKey.PARTITIONER, "shards");
 
-    static final ShardCounts NONE = new ShardCounts(List.of());
+    private static final ShardCounts NONE = new ShardCounts(List.of());
 
     private final List<Range> ranges;
 
-    private record Range(int firstQueueNo, PartitionMap map) {}
+    private record Range(int firstQueueNo, PartitionFormula map) {}
 
     private ShardCounts(List<Range> ranges) {
         this.ranges = List.copyOf(ranges);
@@ -36,7 +35,7 @@ public final class ShardCounts {
             int colon = range.indexOf(':');
             ranges.add(new Range(
                     Integer.parseInt(range.substring(0, colon)),
-                    PartitionMap.over(Integer.parseInt(range.substring(colon + 1)))));
+                    PartitionFormula.over(Integer.parseInt(range.substring(colon + 1)))));
         }
         return new ShardCounts(ranges);
     }
@@ -46,22 +45,22 @@ public final class ShardCounts {
         return ranges.isEmpty() ? 0 : ranges.get(ranges.size() - 1).map.shardCount();
     }
 
-    /** Returns the shard count of the oldest topics. A count must be stored. */
-    int first() {
-        return ranges.get(0).map.shardCount();
+    /** Returns the shard count of the oldest topics; 0 if none is stored. */
+    public int first() {
+        return ranges.isEmpty() ? 0 : ranges.get(0).map.shardCount();
     }
 
     /** Adds the count for topics from a queue number on. The first count also covers all existing topics. */
     public ShardCounts with(int nextQueueNo, int shardCount) {
         List<Range> all = new ArrayList<>(ranges);
-        all.add(new Range(ranges.isEmpty() ? 0 : nextQueueNo, PartitionMap.over(shardCount)));
+        all.add(new Range(ranges.isEmpty() ? 0 : nextQueueNo, PartitionFormula.over(shardCount)));
         return new ShardCounts(all);
     }
 
     /** Returns the map with which a topic of the metadata shard was created; null if no count is stored. */
-    public @Nullable PartitionMap initialMap(Topic topic) {
+    public @Nullable PartitionFormula initialMap(int firstQueueNo) {
         for (int i = ranges.size() - 1; i >= 0; i--) {
-            if (topic.queueNo(0) >= ranges.get(i).firstQueueNo) {
+            if (firstQueueNo >= ranges.get(i).firstQueueNo) {
                 return ranges.get(i).map;
             }
         }
