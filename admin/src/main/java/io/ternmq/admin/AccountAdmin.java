@@ -28,6 +28,18 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     List<AccountView> putAll(List<NamedChange> users);
 
+    /**
+     * Replaces a user's secret, and keeps the old one valid for a time. Connections that logged in with the old one end
+     * after it. A repeat with the same secret does not extend that time.
+     *
+     * @param overlapSeconds from 1 second to 365 days
+     */
+    @Audited(
+            value = "user rotate",
+            parameters = {"subject", "overlapSeconds"})
+    @Requires(Role.ADMIN)
+    AccountView rotateSecret(String name, long overlapSeconds, String secret);
+
     /** Adds a grant, replacing any grant of the same kind and pattern. */
     @Audited(
             value = "user grant",

@@ -2,12 +2,14 @@ package io.ternmq.admin;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user without credentials.
  *
  * @param name unique; RocketMQ clients call it the access key
  * @param grants permissions in addition to the role
+ * @param previousSecretUntil when the rotated secret expires; null if no such secret is valid
  */
 public record AccountView(
         String name,
@@ -16,4 +18,16 @@ public record AccountView(
         boolean hasPassword,
         boolean hasSecret,
         List<Grant> grants,
-        Instant createdAt) {}
+        Instant createdAt,
+        @Nullable Instant previousSecretUntil) {
+    public AccountView(
+            String name,
+            Role role,
+            boolean enabled,
+            boolean hasPassword,
+            boolean hasSecret,
+            List<Grant> grants,
+            Instant createdAt) {
+        this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, null);
+    }
+}

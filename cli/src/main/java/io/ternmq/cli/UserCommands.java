@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -172,6 +173,45 @@ final class UserCommands extends HelpOption {
     }
 
     @Command(
+            name = "rotate",
+            description = {
+                "Replaces a user's secret without an outage. The old secret stays valid for the overlap; connections "
+                        + "that logged in with it end after that. Safe to repeat.",
+                "With --json it prints an object: " + FIELDS + " Also previousSecretUntil."
+            },
+            footer = "  tern user rotate shop --secret-file new-secret.txt --overlap 24h")
+    int rotate(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Option(
+                            names = "--secret-file",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "file whose first line is the new secret; - for standard input")
+                    String secretFile,
+            @Option(
+                            names = "--overlap",
+                            required = true,
+                            paramLabel = "DURATION",
+                            description = "how long the old secret stays valid")
+                    String overlap) {
+        long seconds = Amounts.duration("--overlap", overlap, Duration.ofSeconds(1), Duration.ofDays(365))
+                .toSeconds();
+        String secret = UserOptions.firstLine("--secret-file", secretFile, context.console());
+        return server.administer(context, admin -> {
+            AccountView user = admin.accounts().rotateSecret(name, seconds, secret);
+            return context.print(
+                    common,
+                    fields(user),
+                    user.previousSecretUntil() == null
+                            ? "user " + name + " has this secret, and no other"
+                            : "user " + name + " has the new secret; the old one is valid until "
+                                    + user.previousSecretUntil());
+        });
+    }
+
+    @Command(
             name = "delete",
             description = {
                 "Deletes a user and the user's tokens, without confirmation. The last administrator "
@@ -248,6 +288,9 @@ final class UserCommands extends HelpOption {
         fields.put("hasPassword", user.hasPassword());
         fields.put("hasSecret", user.hasSecret());
         fields.put("grants", grants(user));
+        if (user.previousSecretUntil() != null) {
+            fields.put("previousSecretUntil", user.previousSecretUntil().toString());
+        }
         return fields;
     }
 

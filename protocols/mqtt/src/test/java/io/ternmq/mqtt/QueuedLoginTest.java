@@ -30,7 +30,7 @@ class QueuedLoginTest {
     void aDeviceThatGivesUpCostsNoHashAndOneThatWaitsDoesNotTimeOut(@TempDir Path data) throws Exception {
         try (var server = new MqttFixture(data)) {
             for (String name : List.of("first", "second", "patient", "impatient")) {
-                var account = new Account(name, Role.OPERATOR, true, name, null, List.of(), 1);
+                var account = new Account(name, Role.OPERATOR, true, name, null, List.of(), 1, 0, null);
                 server.<Account>commit(outcome -> StateCommands.put(Account.key(name), account, outcome));
             }
             server.broker().authentication().configure(AccessMode.REQUIRED, SecretKeys.NONE, new PausedHashing());

@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.awaitility.Awaitility;
 
 /** A server in this process, on a free port. */
@@ -23,8 +26,12 @@ public final class ServerFixture implements AutoCloseable {
 
     /** Everything on one port, with more settings as {@code key=value}. */
     public static ServerFixture start(Path dataDir, String... settings) {
+        return start(dataDir, SystemEpochClock.INSTANCE, settings);
+    }
+
+    public static ServerFixture start(Path dataDir, EpochClock clock, String... settings) {
         try {
-            return new ServerFixture(TernServer.start(settings(dataDir, settings)));
+            return new ServerFixture(TernServer.start(settings(dataDir, settings), clock, SystemNanoClock.INSTANCE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

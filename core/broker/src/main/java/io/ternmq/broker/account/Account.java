@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param passwordHash the hash of the login password; null if there is none
  * @param sealedSecret the signing secret of applications, encrypted by {@link SecretBox}; null if there is none
  * @param grants permissions in addition to the role
+ * @param secretChanges how often the secret has changed; a login by secret remembers this count
+ * @param previous the secret that the last change replaced, if that change was a rotation
  */
 public record Account(
         String name,
@@ -26,13 +28,18 @@ public record Account(
         @Nullable String passwordHash,
         @Nullable String sealedSecret,
         List<Grant> grants,
-        long createdMs) {
+        long createdMs,
+        long secretChanges,
+        @Nullable PreviousSecret previous) {
     public static final StateType<Account> TYPE = StateType.of(StateKind.ACCOUNT, Account.class, new AccountText());
     public static final int GRANTS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 128;
     private static final Pattern NAME =
             Pattern.compile("(?! )[\\p{L}\\p{M}\\p{Nd} ._@:+-]{1," + NAME_CHARS_MAX + "}(?<! )");
+
+    /** A replaced secret, which stays valid before {@code untilMs}. */
+    public record PreviousSecret(String sealed, long untilMs) {}
 
     /** Throws {@link IllegalArgumentException} if the name is invalid or there are too many grants. */
     public Account {
@@ -42,6 +49,11 @@ public record Account(
             throw new IllegalArgumentException(
                     "grants of user " + name + ": " + grants.size() + " (expected: at most " + GRANTS_MAX + ")");
         }
+    }
+
+    /** Returns the previous secret if it is still valid at that time. */
+    public @Nullable PreviousSecret previousAt(long timeMs) {
+        return previous != null && timeMs < previous.untilMs ? previous : null;
     }
 
     static boolean isValidName(String name) {

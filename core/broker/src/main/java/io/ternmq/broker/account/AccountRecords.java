@@ -11,9 +11,12 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -50,19 +53,34 @@ public final class AccountRecords {
         private final AccountChange change;
         private final @Nullable String passwordHash;
         private final @Nullable String sealedSecret;
-        private final @Nullable String keyFingerprint;
+        private final @Nullable SecretBox box;
 
         private Prepared(
                 String name,
                 AccountChange change,
                 @Nullable String passwordHash,
                 @Nullable String sealedSecret,
-                @Nullable String keyFingerprint) {
+                @Nullable SecretBox box) {
             this.name = name;
             this.change = change;
             this.passwordHash = passwordHash;
             this.sealedSecret = sealedSecret;
-            this.keyFingerprint = keyFingerprint;
+            this.box = box;
+        }
+
+        /** A repeated request or import sets the secret that the user has already, which must end no connection. */
+        private boolean changesSecretOf(Account account) {
+            String secret = change.secret();
+            String stored = account.sealedSecret();
+            if (secret == null || stored == null) {
+                return false;
+            }
+            try {
+                return box == null
+                        || !Secrets.areEqual(box.open(name, stored), secret.getBytes(StandardCharsets.UTF_8));
+            } catch (GeneralSecurityException | IllegalArgumentException otherKey) {
+                return true;
+            }
         }
     }
 
@@ -80,7 +98,7 @@ public final class AccountRecords {
                 change,
                 password == null || password.isEmpty() ? password : hashing.hash(Secrets.checked("password", password)),
                 box == null || secret == null ? secret : box.seal(name, Secrets.checked("secret", secret)),
-                box == null ? null : box.fingerprint());
+                box);
     }
 
     /**
@@ -150,7 +168,36 @@ public final class AccountRecords {
                     : new RejectedException(
                             ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
         }
+        return put(edit, prepared, before, null);
+    }
+
+    /** Replaces a user's secret, and keeps the old one valid for the overlap. A repeat does not extend the overlap. */
+    public Account rotate(SettingStore.Edit edit, Prepared prepared, Duration overlap) {
+        edit.featureLevel().require(FeatureLevel.V0_2, "rotating a secret");
+        Account before = requireExisting(edit, prepared.name);
+        String old = before.sealedSecret();
+        if (old == null) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one with a secret)");
+        }
+        Account.PreviousSecret previous = before.previousAt(clock.time());
+        if (previous != null && prepared.changesSecretOf(before)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "user: " + prepared.name + ", whose previous secret is valid until "
+                            + Instant.ofEpochMilli(previous.untilMs())
+                            + " (expected: no rotation in progress; 'tern user set' replaces both secrets at once)");
+        }
+        return put(edit, prepared, before, new Account.PreviousSecret(old, clock.time() + overlap.toMillis()));
+    }
+
+    /** @param replaced what remains of the old secret if the secret changes */
+    private Account put(
+            SettingStore.Edit edit,
+            Prepared prepared,
+            @Nullable Account before,
+            Account.@Nullable PreviousSecret replaced) {
         AccountChange change = prepared.change;
+        boolean changesSecret = before != null && prepared.changesSecretOf(before);
         Account updated = new Account(
                 prepared.name,
                 requireNonNullElse(change.role(), before == null ? Role.APPLICATION : before.role()),
@@ -158,13 +205,15 @@ public final class AccountRecords {
                 changed(prepared.passwordHash, before == null ? null : before.passwordHash()),
                 changed(prepared.sealedSecret, before == null ? null : before.sealedSecret()),
                 requireNonNullElse(change.grants(), before == null ? List.of() : before.grants()),
-                before == null ? edit.nowMs() : before.createdMs());
+                before == null ? edit.nowMs() : before.createdMs(),
+                before == null ? 0 : before.secretChanges() + (changesSecret ? 1 : 0),
+                before == null || changesSecret ? replaced : before.previous());
         if (before == null) {
             requireCapacity(edit, Account.TYPE, "users");
         }
         store(edit, updated);
-        if (prepared.keyFingerprint != null) {
-            edit.put(Authentication.KEY_FINGERPRINT, prepared.keyFingerprint);
+        if (prepared.box != null) {
+            edit.put(Authentication.KEY_FINGERPRINT, prepared.box.fingerprint());
         }
         return updated;
     }
@@ -213,7 +262,9 @@ public final class AccountRecords {
                 before.passwordHash(),
                 before.sealedSecret(),
                 grants,
-                before.createdMs());
+                before.createdMs(),
+                before.secretChanges(),
+                before.previous());
     }
 
     /** Deletes a user and the user's tokens. */
@@ -269,6 +320,12 @@ public final class AccountRecords {
         return account.role() == Role.ADMIN
                 && account.enabled()
                 && (account.passwordHash() != null || account.sealedSecret() != null);
+    }
+
+    /** Returns when the user's previous secret expires; null if none is valid. */
+    public @Nullable Instant overlapEnd(Account account) {
+        Account.PreviousSecret previous = account.previousAt(clock.time());
+        return previous == null ? null : Instant.ofEpochMilli(previous.untilMs());
     }
 
     public AccessToken token(String secret, String user, String label, long expiresMs) {

@@ -18,12 +18,13 @@ import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,6 @@ public final class Authentication implements Authenticator {
     private static final String TOKEN_NAME = "(token)";
 
     private static final String WRONG_PASSWORD = "user or password is wrong";
-    private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
     private final Supplier<StateTable> state;
@@ -102,7 +102,7 @@ public final class Authentication implements Authenticator {
      */
     private void retryUnreadableSecret(String name) {
         CachedUser user = cache.get(name);
-        if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
+        if (user != null && user.secrets.isEmpty() && user.account.sealedSecret() != null && keyProblem() == null) {
             cache.remove(name, user);
         }
     }
@@ -132,10 +132,12 @@ public final class Authentication implements Authenticator {
         }
         loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        CachedUser user = find(name);
-        if (user != null && user.hasSigned(signature, content)) {
-            loginThrottle.succeeded(from, name);
-            return user.principal();
+        List<UserSecret> secrets = validSecrets(find(name));
+        for (int i = 0; i < secrets.size(); i++) {
+            if (secrets.get(i).hasSigned(signature, content)) {
+                loginThrottle.succeeded(from, name);
+                return secrets.get(i).principal();
+            }
         }
         throw failed(
                 from,
@@ -153,13 +155,19 @@ public final class Authentication implements Authenticator {
         retryUnreadableSecret(name);
         CachedUser user = find(name);
         // The digest changes with the account, so a password that has become right is checked again.
-        long digest = ByteBuffer.wrap(
-                        Secrets.sha256((user == null ? "" : credentials(user.account) + user.secret.length) + password))
+        long digest = ByteBuffer.wrap(Secrets.sha256(
+                        (user == null ? "" : credentials(user.account) + user.secrets.size()) + password))
                 .getLong();
         if (loginThrottle.isRepeated(from, name, digest)) {
             throw new RejectedException(ErrorCode.UNAUTHENTICATED, WRONG_PASSWORD);
         }
         loginThrottle.admit(from, name);
+        for (UserSecret secret : validSecrets(user)) {
+            if (secret.matches(password)) {
+                loginThrottle.succeeded(from, name);
+                return secret.principal();
+            }
+        }
         if (user != null && user.hasPassword(password, hashing)) {
             loginThrottle.succeeded(from, name);
             return user.principal();
@@ -181,12 +189,16 @@ public final class Authentication implements Authenticator {
     public ScramProof.Accepted byScram(HostAddress from, String name, ScramProof proof) {
         loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        CachedUser user = find(name);
-        // Also computed without a secret, so that the duration does not tell whether the user exists.
-        byte[] signature = Scram.verify(proof, user == null || user.secret.length == 0 ? new byte[1] : user.secret);
-        if (user != null && user.secret.length > 0 && signature != null) {
-            loginThrottle.succeeded(from, name);
-            return new ScramProof.Accepted(isRequired() ? user.principal() : Principal.ANONYMOUS, signature);
+        List<UserSecret> secrets = validSecrets(find(name));
+        if (secrets.isEmpty()) { // so that the duration does not tell whether the user exists
+            byte[] unused = Scram.verify(proof, new byte[1]);
+        }
+        for (UserSecret secret : secrets) {
+            byte[] signature = secret.verify(proof);
+            if (signature != null) {
+                loginThrottle.succeeded(from, name);
+                return new ScramProof.Accepted(isRequired() ? secret.principal() : Principal.ANONYMOUS, signature);
+            }
         }
         throw failed(
                 from,
@@ -230,7 +242,8 @@ public final class Authentication implements Authenticator {
         }
         CachedUser user = find(login.name());
         Principal.TokenLogin token = login.token();
-        if (user == null || (token != null && !isValid(token))) {
+        Long secret = login.secretChanges();
+        if (user == null || (token != null && !isValid(token)) || (secret != null && !isValid(user.account, secret))) {
             return Principal.UNAUTHENTICATED;
         }
         Principal now = user.principal();
@@ -240,7 +253,25 @@ public final class Authentication implements Authenticator {
         if (!now.identity().equals(login.identity())) {
             return Principal.UNAUTHENTICATED;
         }
+        if (secret != null) {
+            return now.withSecret(secret);
+        }
         return token == null ? now : now.with(token);
+    }
+
+    /** Returns the user's current secret, and the previous one during a rotation. */
+    private List<UserSecret> validSecrets(@Nullable CachedUser user) {
+        if (user == null) {
+            return List.of();
+        }
+        boolean hasExpired = user.secrets.size() > 1 && user.account.previousAt(clock.time()) == null;
+        return hasExpired ? user.currentSecret : user.secrets;
+    }
+
+    /** A higher count than the account's comes from a node that is ahead of this one. */
+    private boolean isValid(Account account, long secretChanges) {
+        return secretChanges >= account.secretChanges()
+                || (secretChanges == account.secretChanges() - 1 && account.previousAt(clock.time()) != null);
     }
 
     private boolean isValid(Principal.TokenLogin token) {
@@ -252,7 +283,8 @@ public final class Authentication implements Authenticator {
         Account account = state.get().get(Account.key(name));
         return account != null
                 && Secrets.areEqual(
-                        secret(account), secret == null ? new byte[0] : secret.getBytes(StandardCharsets.UTF_8));
+                        secret(account, account.sealedSecret()),
+                        secret == null ? new byte[0] : secret.getBytes(StandardCharsets.UTF_8));
     }
 
     boolean exists(String name) {
@@ -284,16 +316,16 @@ public final class Authentication implements Authenticator {
         return now.account.enabled() ? now : null;
     }
 
-    private byte[] secret(Account account) {
+    private byte[] secret(Account account, @Nullable String sealed) {
         byte[] key = keys.find();
-        if (account.sealedSecret() == null || key.length == 0) {
-            if (account.sealedSecret() != null) {
+        if (sealed == null || key.length == 0) {
+            if (sealed != null) {
                 LOG.error("Cannot decrypt the secret of user {}: the key file is missing", account.name());
             }
             return new byte[0];
         }
         try {
-            return new SecretBox(key).open(account.name(), account.sealedSecret());
+            return new SecretBox(key).open(account.name(), sealed);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             LOG.error(
                     "Cannot decrypt the secret of user {}: it was encrypted with another key file than this "
@@ -304,7 +336,7 @@ public final class Authentication implements Authenticator {
     }
 
     private interface SecretReader {
-        byte[] secret(Account account);
+        byte[] secret(Account account, @Nullable String sealed);
     }
 
     /** A user's account and the values derived from it, cached until the account changes. Thread-safe. */
@@ -313,8 +345,10 @@ public final class Authentication implements Authenticator {
         private final StateValue stored;
         private final Account account;
         private final Principal principal;
-        private final byte[] secret;
-        private final @Nullable Mac prototype;
+        /** Empty if the user has no readable secret. */
+        private final List<UserSecret> currentSecret;
+        /** The current secret, and then the previous one. */
+        private final List<UserSecret> secrets;
         /**
          * Digest of the last verified password, so that clients that send it with every request skip the slow hash.
          */
@@ -325,43 +359,23 @@ public final class Authentication implements Authenticator {
             this.stored = stored;
             this.account = stored.decode(key);
             this.principal = new Principal(name, account.createdMs(), account.role(), account.grants());
-            this.secret = reader.secret(account);
-            this.prototype = secret.length == 0 ? null : mac(secret);
+            this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
+            this.secrets = new ArrayList<>(currentSecret);
+            Account.PreviousSecret previous = account.previous();
+            if (previous != null && !secrets.isEmpty()) {
+                secrets.addAll(listed(reader.secret(account, previous.sealed()), account.secretChanges() - 1));
+            }
         }
 
-        private static Mac mac(byte[] secret) {
-            try {
-                Mac mac = Mac.getInstance(SIGNATURE);
-                mac.init(new SecretKeySpec(secret, SIGNATURE));
-                return mac;
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(SIGNATURE, e);
-            }
+        private List<UserSecret> listed(byte[] secret, long changes) {
+            return secret.length == 0 ? List.of() : List.of(new UserSecret(secret, principal.withSecret(changes)));
         }
 
         Principal principal() {
             return principal;
         }
 
-        /** Verifies a signature. Always false if the user has no readable secret. */
-        boolean hasSigned(byte[] signature, Consumer<Mac> content) {
-            if (prototype == null) {
-                return false;
-            }
-            Mac mac;
-            try {
-                mac = (Mac) prototype.clone();
-            } catch (CloneNotSupportedException e) {
-                mac = mac(secret);
-            }
-            content.accept(mac);
-            return Secrets.areEqual(mac.doFinal(), signature);
-        }
-
         boolean hasPassword(String password, PasswordHashing hashing) {
-            if (secret.length > 0 && Secrets.areEqual(password.getBytes(StandardCharsets.UTF_8), secret)) {
-                return true;
-            }
             if (account.passwordHash() == null) {
                 return false;
             }

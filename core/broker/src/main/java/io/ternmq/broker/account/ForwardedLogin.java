@@ -11,9 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the user's {@link Principal#identity}; empty unless the kind is {@code USER}
  * @param token the key of the token that the user presented, in its released form, or null
+ * @param secretChanges see {@link Principal#secretChanges}
  */
 public record ForwardedLogin(
-        Kind kind, String identity, @Nullable SettingKey token, long tokenExpiresMs) {
+        Kind kind,
+        String identity,
+        @Nullable SettingKey token,
+        long tokenExpiresMs,
+        @Nullable Long secretChanges) {
     /** The kinds of {@link Principal}. */
     public enum Kind {
         OWNER,
@@ -25,8 +30,9 @@ public record ForwardedLogin(
     public static ForwardedLogin of(Principal principal) {
         Principal.TokenLogin token = principal.token();
         return token == null
-                ? new ForwardedLogin(kind(principal), principal.identity(), null, 0)
-                : new ForwardedLogin(Kind.USER, principal.identity(), LegacyKeys.keyOf(token.key()), token.expiresMs());
+                ? new ForwardedLogin(kind(principal), principal.identity(), null, 0, principal.secretChanges())
+                : new ForwardedLogin(
+                        Kind.USER, principal.identity(), LegacyKeys.keyOf(token.key()), token.expiresMs(), null);
     }
 
     private static Kind kind(Principal principal) {
@@ -46,6 +52,9 @@ public record ForwardedLogin(
             case UNAUTHENTICATED -> Principal.UNAUTHENTICATED;
             case USER -> {
                 Principal user = authentication.authorizer().restore(identity);
+                if (secretChanges != null && !user.name().isEmpty()) {
+                    yield authentication.current(user.withSecret(secretChanges));
+                }
                 yield token == null || user.name().isEmpty()
                         ? user
                         : authentication.current(user.with(new Principal.TokenLogin(

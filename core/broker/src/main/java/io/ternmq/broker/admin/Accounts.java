@@ -16,6 +16,7 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * threads only.
  */
 public final class Accounts implements AccountAdmin {
+
+    private static final long OVERLAP_SECONDS_MAX = Duration.ofDays(365).toSeconds();
 
     private final SettingStore store;
     private final AccountRecords records;
@@ -97,6 +100,18 @@ public final class Accounts implements AccountAdmin {
     }
 
     @Override
+    public AccountView rotateSecret(String name, long overlapSeconds, String secret) {
+        caller.requireAdmin();
+        if (overlapSeconds < 1 || overlapSeconds > OVERLAP_SECONDS_MAX) {
+            throw AdminErrors.illegal("overlap: " + overlapSeconds + " s (expected: 1 s to 365 days)");
+        } else if (secret.isEmpty()) {
+            throw AdminErrors.illegal("secret: empty (expected: the new secret)");
+        }
+        AccountRecords.Prepared prepared = records.prepare(name, new AccountChange(null, null, null, secret, null));
+        return view(store.change(edit -> records.rotate(edit, prepared, Duration.ofSeconds(overlapSeconds))));
+    }
+
+    @Override
     public AccountView grant(String name, Grant grant) {
         return grantAll(name, List.of(grant));
     }
@@ -158,7 +173,7 @@ public final class Accounts implements AccountAdmin {
         return found;
     }
 
-    private static AccountView view(Account account) {
+    private AccountView view(Account account) {
         return new AccountView(
                 account.name(),
                 account.role(),
@@ -166,7 +181,8 @@ public final class Accounts implements AccountAdmin {
                 account.passwordHash() != null,
                 account.sealedSecret() != null,
                 account.grants(),
-                Instant.ofEpochMilli(account.createdMs()));
+                Instant.ofEpochMilli(account.createdMs()),
+                records.overlapEnd(account));
     }
 
     private static TokenView viewOf(AccessToken token) {

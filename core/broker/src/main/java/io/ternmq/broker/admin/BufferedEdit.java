@@ -59,6 +59,11 @@ final class BufferedEdit implements SettingStore.Edit {
     }
 
     @Override
+    public FeatureLevel featureLevel() {
+        return stored.featureLevel();
+    }
+
+    @Override
     public long nowMs() {
         return stored.nowMs();
     }

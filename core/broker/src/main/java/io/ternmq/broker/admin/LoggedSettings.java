@@ -4,6 +4,7 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -74,6 +75,11 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
         @Override
         public void delete(StateKey<?> key) {
             decision.delete(key);
+        }
+
+        @Override
+        public FeatureLevel featureLevel() {
+            return decision.featureLevel();
         }
 
         @Override

@@ -28,6 +28,13 @@ public final class AccountText implements LegacyText<Account> {
         if (value.sealedSecret() != null) {
             fields.put("secret", value.sealedSecret());
         }
+        if (value.secretChanges() > 0) {
+            fields.put("changes", Long.toString(value.secretChanges()));
+        }
+        if (value.previous() != null) {
+            fields.put("previous", value.previous().sealed());
+            fields.put("until", Long.toString(value.previous().untilMs()));
+        }
         // MQTT grants go in a separate field, because older versions cannot parse them but ignore unknown fields.
         for (Grant grant : value.grants()) {
             fields.merge(
@@ -44,6 +51,7 @@ public final class AccountText implements LegacyText<Account> {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
         String grants = (fields.getOrDefault("grants", "") + " " + fields.getOrDefault("mqtt", "")).trim();
+        String previous = fields.get("previous");
         return new Account(
                 names.get(0),
                 Role.parse(Objects.requireNonNull(fields.get("role"))),
@@ -53,6 +61,10 @@ public final class AccountText implements LegacyText<Account> {
                 grants.isEmpty()
                         ? List.of()
                         : Arrays.stream(grants.split(" ", -1)).map(Grant::parse).toList(),
-                Long.parseLong(fields.getOrDefault("created", "0")));
+                Long.parseLong(fields.getOrDefault("created", "0")),
+                Long.parseLong(fields.getOrDefault("changes", "0")),
+                previous == null
+                        ? null
+                        : new Account.PreviousSecret(previous, Long.parseLong(fields.getOrDefault("until", "0"))));
     }
 }

@@ -108,7 +108,8 @@ final class MqttRightsTest {
         List<Grant> grants = List.of(
                 Grant.parse("topic:orders=send"),
                 new Grant(Grant.Kind.MQTT, " living room/a=b,%20/温度/${user}/#", Set.of(Right.RECEIVE)));
-        String stored = new AccountText().format(new Account("ann", Role.APPLICATION, true, null, null, grants, 1));
+        String stored =
+                new AccountText().format(new Account("ann", Role.APPLICATION, true, null, null, grants, 1, 0, null));
         assertThat(new AccountText().parse(List.of("ann"), stored).grants()).isEqualTo(grants);
         assertThat(stored).contains("grants\1topic:orders=send\2");
     }

@@ -60,7 +60,7 @@ public interface Authenticator {
      * Returns an up-to-date principal for an earlier login, with the user's current rights.
      *
      * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
-     *     token was deleted or has expired, or if the login was anonymous and the server now requires one
+     *     token or secret is no longer valid, or if the login was anonymous and the server now requires one
      */
     Principal current(Principal login);
 

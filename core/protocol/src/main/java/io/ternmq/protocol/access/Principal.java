@@ -42,6 +42,7 @@ public final class Principal {
     private final String name;
     private final String identity;
     private final @Nullable TokenLogin token;
+    private final @Nullable Long secretChanges;
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
@@ -56,6 +57,7 @@ public final class Principal {
         this.name = name;
         this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
         this.token = null;
+        this.secretChanges = null;
         this.topicRights = new ConcurrentHashMap<>();
         this.groupRights = new ConcurrentHashMap<>();
         this.role = role;
@@ -64,10 +66,11 @@ public final class Principal {
         this.mqttRights = new MqttRights(name, grants);
     }
 
-    private Principal(Principal user, TokenLogin token) {
+    private Principal(Principal user, @Nullable TokenLogin token, @Nullable Long secretChanges) {
         this.name = user.name;
         this.identity = user.identity;
         this.token = token;
+        this.secretChanges = secretChanges;
         this.topicRights = user.topicRights;
         this.groupRights = user.groupRights;
         this.role = user.role;
@@ -78,7 +81,17 @@ public final class Principal {
 
     /** Returns a principal for the same user that is valid only as long as the given token is valid. */
     public Principal with(TokenLogin login) {
-        return new Principal(this, login);
+        return new Principal(this, login, null);
+    }
+
+    /** Returns a principal for the same user that is valid only as long as the secret after that many changes. */
+    public Principal withSecret(long changes) {
+        return new Principal(this, null, changes);
+    }
+
+    /** Returns which of the user's secrets this principal logged in with; null for any other login. */
+    public @Nullable Long secretChanges() {
+        return secretChanges;
     }
 
     public @Nullable TokenLogin token() {

@@ -2,6 +2,7 @@ package io.ternmq.protocol.access;
 
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.function.Function;
 
 /**
@@ -24,6 +25,11 @@ public interface SettingStore {
     interface Edit {
 
         StateTable table();
+
+        /** A database has no level, and rejects no feature. */
+        default FeatureLevel featureLevel() {
+            return FeatureLevel.NEWEST;
+        }
 
         /** Returns whether no more keys can be added. */
         default boolean isFull() {

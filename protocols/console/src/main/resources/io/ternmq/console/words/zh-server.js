@@ -117,6 +117,7 @@ export default {
   'transaction commit': '提交事务',
   'transaction resume': '恢复事务回查',
   'transaction rollback': '回滚事务',
+  'user rotate': '轮换密钥',
   'user delete': '删除用户',
   'user grant': '授予权限',
   'user import': '导入用户',

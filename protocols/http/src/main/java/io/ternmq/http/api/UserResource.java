@@ -79,6 +79,15 @@ public final class UserResource {
         }
     }
 
+    public record RotationBody(
+            @Nullable String secret, @Nullable String overlap) {
+        /** Omits secrets. */
+        @Override
+        public String toString() {
+            return "overlap " + overlap;
+        }
+    }
+
     public record TokenBody(
             @Nullable String user,
             @Nullable String label,
@@ -120,6 +129,11 @@ public final class UserResource {
                         .returns(
                                 AccountView.class,
                                 (call, admin) -> admin.accounts().delete(call.path("user"))),
+                Operation.put(USER + "/secret", "Replaces a user's secret, and keeps the old one valid for a time.")
+                        .accepts(RotationBody.class)
+                        .requires(RequiredRole.ADMIN)
+                        .audited()
+                        .responds(AccountView.class, UserResource::rotate),
                 Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
                         .accepts(GrantBody.class)
                         .requires(RequiredRole.ADMIN)
@@ -166,6 +180,15 @@ public final class UserResource {
             call.checkCreateOnly(() -> admin.accounts().get(call.path("user")));
             return admin.accounts().put(call.path("user"), change, AccountAdmin.Mode.PUT);
         });
+    }
+
+    private static void rotate(HttpCall call) {
+        RotationBody body = call.body(RotationBody.class);
+        String secret = Problem.require("secret", body.secret, "the new secret");
+        String expected = "a duration such as 24h";
+        long seconds = TimeText.require("overlap", Problem.require("overlap", body.overlap, expected), expected)
+                .toSeconds();
+        call.respond(admin -> admin.accounts().rotateSecret(call.path("user"), seconds, secret));
     }
 
     private static void createToken(HttpCall call) {

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -24,6 +25,7 @@ final class SecuredServer implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(45);
 
     final ServerFixture fixture;
+    final AtomicLong clockAheadMs = new AtomicLong();
     final Credentials admin;
     final TernMQ adminClient;
     final RemotingClient adminRemoting;
@@ -39,6 +41,7 @@ final class SecuredServer implements AutoCloseable {
     SecuredServer(Path data) throws IOException {
         fixture = ServerFixture.start(
                 data,
+                () -> System.currentTimeMillis() + clockAheadMs.get(),
                 "access=required",
                 "flush.mode=async",
                 "transaction.timeout=50ms",

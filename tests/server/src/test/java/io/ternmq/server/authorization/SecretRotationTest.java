@@ -1,0 +1,158 @@
+package io.ternmq.server.authorization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.ternmq.Credentials;
+import io.ternmq.Message;
+import io.ternmq.server.cli.CommandRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretRotationTest {
+    private static final String NEW_SECRET = "the-new-secret";
+    private static final Duration OVERLAP = Duration.ofMinutes(10);
+
+    @TempDir
+    private static Path data;
+
+    private static SecuredServer server;
+
+    /** One client, which returns whether its next request succeeds. */
+    private interface Sender {
+        boolean send() throws Exception;
+    }
+
+    @BeforeAll
+    static void startServer() throws IOException {
+        server = new SecuredServer(data);
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remoting", "mqtt", "PLAIN", "SCRAM-SHA-256"})
+    void bothSecretsWorkDuringTheOverlapAndOnlyTheNewOneAfterIt(String protocol) throws Exception {
+        try (var scene = new Scene(server, Scene.Right.GRANTED)) {
+            scene.grant("topic", scene.topic, "send");
+            Sender early = connect(protocol, scene, scene.user.secretKey());
+            assertThat(early.send()).isTrue();
+
+            rotate(scene);
+            Sender late = connect(protocol, scene, scene.user.secretKey());
+            Sender renewed = connect(protocol, scene, NEW_SECRET);
+            scene.grant("group", scene.group, "receive");
+            assertThat(List.of(early.send(), late.send(), renewed.send())).containsOnly(true);
+
+            server.clockAheadMs.addAndGet(OVERLAP.toMillis());
+            rotate(scene);
+            assertThat(List.of(renewed.send(), early.send(), late.send())).containsExactly(true, false, false);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Transport.class, mode = EnumSource.Mode.MATCH_NONE, names = "HTTP.*")
+    void aLongPollEndsWithItsSecret(Transport transport) throws Exception {
+        try (var scene = new Scene(server, Scene.Right.GRANTED)) {
+            scene.grant("topic", scene.topic, "receive");
+            scene.grant("group", scene.group, "receive");
+            rotate(scene);
+            var response = transport.connect(scene, scene.topic).get();
+            assertThat(response).isNotDone();
+
+            server.admin("PUT", scene.userPath(), "{'secret': 'after-a-leak'}");
+            scene.publish(Scene.PAYLOAD);
+
+            assertThat(response)
+                    .succeedsWithin(SecuredServer.TIMEOUT)
+                    .asString()
+                    .contains(Transport.REJECTED);
+        }
+    }
+
+    @Test
+    void aSecondRotationWaitsForTheFirstAndTheAuditLogHasNoSecret(@TempDir Path folder) throws IOException {
+        try (var scene = new Scene(server, Scene.Right.GRANTED)) {
+            var tern = new CommandRun();
+            Path file = Files.writeString(folder.resolve("secret"), "the-third-secret");
+            String[] command = {
+                "user",
+                "rotate",
+                scene.user.accessKey(),
+                "--secret-file",
+                file.toString(),
+                "--overlap",
+                "1h",
+                "--credentials",
+                data.resolve("admin.credentials").toString(),
+                "--connect",
+                server.fixture.address(),
+                "--timeout",
+                "60"
+            };
+            rotate(scene);
+
+            assertThat(tern.run(command)).isEqualTo(1);
+            assertThat(tern.err()).contains("previous secret is valid until");
+            server.clockAheadMs.addAndGet(OVERLAP.toMillis());
+            assertThat(tern.run(command)).as(tern::err).isZero();
+            assertThat(tern.out()).contains("the old one is valid until");
+            assertThat(server.admin("GET", "/audit", "").toString())
+                    .contains("user rotate")
+                    .doesNotContain(NEW_SECRET, "the-third-secret");
+        }
+    }
+
+    private static void rotate(Scene scene) {
+        server.admin(
+                "PUT",
+                scene.userPath() + "/secret",
+                "{'secret': '%s', 'overlap': '%ds'}".formatted(NEW_SECRET, OVERLAP.toSeconds()));
+    }
+
+    private static Sender connect(String protocol, Scene scene, String secret) throws IOException {
+        var user = new Credentials(scene.user.accessKey(), secret);
+        if (protocol.equals("remoting")) {
+            var producer = scene.closeLater(server.client(user));
+            return () ->
+                    catchThrowable(() -> producer.send(Message.to(scene.topic).body("hello"))) == null;
+        } else if (protocol.equals("mqtt")) {
+            MqttClient client = scene.closeLater(new MqttClient(server))
+                    .connect(user, UUID.randomUUID().toString(), false);
+            return () -> client.tryPublish(scene.topic, "hello");
+        }
+        String module = protocol.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+        var consumer = scene.closeLater(new KafkaConsumer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        "127.0.0.1:" + server.fixture.server().kafkaPort(),
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        protocol,
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.%s required username='%s' password='%s';"
+                                .formatted(module, user.accessKey(), secret)),
+                new StringDeserializer(),
+                new StringDeserializer()));
+        // A producer would retry a failed login until its delivery timeout.
+        return () -> catchThrowable(consumer::listTopics) == null;
+    }
+}
