@@ -18,6 +18,7 @@ import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.PartitionEpochs;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
@@ -395,6 +396,7 @@ public final class Restore {
             long restoredMs = Math.max(log.lastTimeMs(), point.logTimeMs(number));
             restored.hold(restoredMs, options.holdUntilMs, options.clock.time());
             restored.beginHistory(history);
+            PartitionEpochs.markTruncated(opened, !missing.isEmpty());
             hasSilence |= restored.silenceAlerts();
             if (!keepsSchedules) {
                 restored.deleteSchedules();

@@ -94,7 +94,8 @@ final class ClassicGroup implements GroupMachine {
         this.leader = state.leader();
         this.phase = state.phase();
         members.forEach(member -> sessions.put(member.identity().id(), new Session(member, nowMs)));
-        enter(state.phase(), nowMs);
+        // A restore removes the members, whatever the phase.
+        enter(members.isEmpty() ? Phase.EMPTY : state.phase(), nowMs);
     }
 
     @Override

@@ -45,6 +45,7 @@ final class Batch implements Decision, StagedChanges.Target {
     private final DelayedDelivery delayed;
     private final TimedDelivery timed;
     private final Leases leases;
+    private final PartitionEpochs epochs;
     private final ShardMemory memory;
     private final BooleanSupplier areReplicasUpgraded;
     private final Consumer<Throwable> errorHandler;
@@ -84,6 +85,7 @@ final class Batch implements Decision, StagedChanges.Target {
             DelayedDelivery delayed,
             TimedDelivery timed,
             Leases leases,
+            PartitionEpochs epochs,
             ShardMemory memory,
             BooleanSupplier areReplicasUpgraded,
             Consumer<Throwable> errorHandler) {
@@ -96,6 +98,7 @@ final class Batch implements Decision, StagedChanges.Target {
         this.delayed = delayed;
         this.timed = timed;
         this.leases = leases;
+        this.epochs = epochs;
         this.errorHandler = errorHandler;
     }
 
@@ -328,6 +331,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void append(ControlRecord record) {
+        epochs.before(record, this);
         record.encode(recordOutput.clear());
         long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());
         bytes += recordOutput.length();

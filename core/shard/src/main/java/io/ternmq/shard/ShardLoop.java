@@ -86,6 +86,7 @@ final class ShardLoop {
     private final Transactions transactions;
     private final TimedDelivery timed;
     private final Leases leases;
+    private final PartitionEpochs epochs;
     private final RetentionTask retentionTask;
     private final Housekeeping housekeeping;
     private final ClockSkewMonitor clockSkewMonitor;
@@ -103,6 +104,9 @@ final class ShardLoop {
     private boolean unwritten;
 
     private long retryWriteMs;
+
+    /** The current batch must be fsynced, whatever the flush mode. */
+    private boolean needsFsync;
 
     /** Number of commands in this iteration that carry messages. */
     private int writers;
@@ -164,6 +168,8 @@ final class ShardLoop {
                 new DeletionSweep(log, state, timed, transactions),
                 new Upgrade(state, conversions()));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
+        this.epochs =
+                new PartitionEpochs(log, state, clock, !syncFlush && !opened.isReplicated() && log.isPersistent());
         this.batch = new Batch(
                 log,
                 state,
@@ -172,6 +178,7 @@ final class ShardLoop {
                 delayed,
                 timed,
                 leases,
+                epochs,
                 memory,
                 opened::areReplicasUpgraded,
                 listener::commandFailed);
@@ -192,6 +199,7 @@ final class ShardLoop {
                 batch.add(new InternalCommand(decision -> Upgrade.raise(decision, initialLevel)));
             }
             retentionTask.begin(batch::add);
+            beginEpochs();
             batch.add(new InternalCommand(decision -> SystemTopics.configs().forEach(decision::ensureTopic)));
             recordClockJump();
             commit();
@@ -312,6 +320,7 @@ final class ShardLoop {
         long lastWrittenMs = log.lastTimeMs();
         batch.clear(nowMs);
         leases.end();
+        epochs.end(batch::add);
         housekeeping.flushProgress(batch::add);
         clockJumps.onShutdown(nowMs, lastWrittenMs);
         if (clockJumps.isChanged()) {
@@ -405,7 +414,7 @@ final class ShardLoop {
         writers = 0;
         int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
-            done += recordClockJump() + recordVersions();
+            done += recordClockJump() + beginEpochs() + recordVersions();
             done += leases.serve(nowMs, batch::add);
         }
         done += pollCommands();
@@ -441,6 +450,13 @@ final class ShardLoop {
             count++;
         }
         return count;
+    }
+
+    /** Returns 1 if a change of the epochs is being recorded, otherwise 0. */
+    private int beginEpochs() {
+        boolean isChanged = epochs.begin(batch::add);
+        needsFsync |= isChanged && !syncFlush && !opened.isReplicated();
+        return isChanged ? 1 : 0;
     }
 
     /** Returns 1 if a clock jump is being recorded, otherwise 0. */
@@ -532,6 +548,10 @@ final class ShardLoop {
             if (unwritten) {
                 retryWriteMs = nowMs + Decision.RETRY_MS;
                 return;
+            }
+            if (needsFsync) {
+                needsFsync = false;
+                log.fsync();
             }
             log.publish(log.endPosition());
             if (retriedSends != null) {

@@ -306,6 +306,11 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        return guarded(() -> offsetClient.epoch(partition));
+    }
+
+    @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return guarded(() -> offsetClient.range(partition));
     }
@@ -322,7 +327,13 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> positions) {
-        return guarded(() -> offsetClient.commit(group, positions));
+        return commit(group, positions, Map.of());
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(
+            String group, Map<Partition, Long> positions, Map<Partition, Integer> epochs) {
+        return guarded(() -> offsetClient.commit(group, positions, epochs));
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.node.LocalShard;
@@ -243,6 +244,13 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        return AsyncCalls.of(() -> CompletableFuture.completedFuture(node.messaging()
+                .epochs(node.client(), shard(), partition.topic(), partition.id())
+                .current()));
+    }
+
+    @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return AsyncCalls.of(() -> {
             long begin = node.messaging().firstOffset(node.client(), shard(), partition.topic(), partition.id());
@@ -267,10 +275,19 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> next) {
+        return commit(group, next, Map.of());
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> next, Map<Partition, Integer> epochs) {
         List<CompletableFuture<?>> all = new ArrayList<>();
         all.add(topics.getOrCreateGroup(group));
-        next.forEach((partition, offset) -> all.add(AsyncCalls.<Long>call(result -> node.messaging()
-                .commit(node.client(), shard(), group, partition.topic(), partition.id(), offset, result))));
+        next.forEach((partition, offset) -> all.add(AsyncCalls.<Long>call(result -> {
+            int epoch = epochs.getOrDefault(partition, ReaderState.NO_EPOCH);
+            long valid = node.messaging()
+                    .validOffset(node.client(), shard(), partition.topic(), partition.id(), offset, epoch);
+            node.messaging().commit(node.client(), shard(), group, partition.topic(), partition.id(), valid, result);
+        })));
         return Futures.all(all);
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.embedded;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
@@ -31,11 +32,11 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
         private final ReadRequest request;
         private final TopicSubscription subscription;
         private final long untilMs;
-        private int queueNo;
+        private ReaderState state;
 
         PendingRead(ReadRequest request) {
             this.request = request;
-            this.queueNo = request.history() instanceof Integer known ? known : OffsetReadResult.UNKNOWN_QUEUE;
+            this.state = ReaderState.of(request.history());
             this.subscription = Filters.subscription(request.partition().topic(), request.filter());
             this.untilMs = client.shard().timeMs() + request.waitAtMost().toMillis();
         }
@@ -47,6 +48,7 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
                             subscription,
                             request.partition().id(),
                             offset)
+                    .epoch(state.epoch())
                     .count(request.countMax())
                     .waitMs(untilMs - client.shard().timeMs());
             client.messaging().read(client, client.shard(), read, this);
@@ -68,19 +70,26 @@ record Reads(EmbeddedShardAccess access, EmbeddedNode node, EmbeddedMessageDecod
          */
         @Override
         public void onSuccess(OffsetReadResult end) {
-            if (OffsetReadResult.isRecreated(queueNo, end.queueNo())) {
-                queueNo = end.queueNo();
+            ReaderState before = state;
+            state = new ReaderState(end.epochs().current(), end.queueNo());
+            boolean isNewEpoch = before.isOutdatedBy(state.epoch());
+            if (!isNewEpoch
+                    && before.detail() instanceof Integer queueNo
+                    && OffsetReadResult.isRecreated(queueNo, end.queueNo())) {
                 discard();
                 from(0);
                 return;
             }
-            queueNo = end.queueNo();
+
             boolean shouldContinue = end.kind() == OffsetReadResult.Kind.PASSED_OVER
                     || (end.kind() == OffsetReadResult.Kind.OUT_OF_RANGE && end.nextOffset() < end.maxOffset());
-            if (shouldContinue && !isAbandoned() && client.shard().timeMs() < untilMs) {
+            if (shouldContinue
+                    && !isNewEpoch
+                    && !isAbandoned()
+                    && client.shard().timeMs() < untilMs) {
                 from(end.nextOffset());
             } else {
-                result().complete(new ReadResponse(messages(), end.nextOffset(), queueNo));
+                result().complete(new ReadResponse(messages(), end.nextOffset(), state));
             }
         }
     }

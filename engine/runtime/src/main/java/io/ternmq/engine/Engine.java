@@ -198,6 +198,11 @@ public interface Engine extends AutoCloseable {
 
     CompletableFuture<OffsetRange> range(Partition partition);
 
+    /** Returns the partition's epoch, which changes whenever its offsets can be reused, or {@link ReaderState#NO_EPOCH}. */
+    default CompletableFuture<Integer> epoch(Partition partition) {
+        return CompletableFuture.completedFuture(ReaderState.NO_EPOCH);
+    }
+
     /**
      * Returns the offset of the first message stored at or after the given time, or the end offset if there is none.
      */
@@ -212,6 +217,15 @@ public interface Engine extends AutoCloseable {
      * @param offsets the next offset to consume in each partition
      */
     CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets);
+
+    /**
+     * Like {@link #commit(String, Map)}, but never commits past a message that has reused an offset.
+     *
+     * @param epochs the {@link #epoch} in which each offset was reached, where it is known
+     */
+    default CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
+        return commit(group, offsets);
+    }
 
     /** Returns a group's lag on a topic; zero if the group or the topic does not exist. */
     CompletableFuture<Lag> lag(String group, String topic);

@@ -6,10 +6,12 @@ import io.ternmq.kafka.api.FetchApi;
 import io.ternmq.kafka.api.InitProducerIdApi;
 import io.ternmq.kafka.api.ListOffsetsApi;
 import io.ternmq.kafka.api.MetadataApi;
+import io.ternmq.kafka.api.OffsetForLeaderEpochApi;
 import io.ternmq.kafka.api.ProduceApi;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.fetch.FetchHandler;
 import io.ternmq.kafka.fetch.ListOffsetsHandler;
+import io.ternmq.kafka.fetch.OffsetForLeaderEpochHandler;
 import io.ternmq.kafka.group.GroupApis;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
@@ -42,6 +44,7 @@ final class KafkaApis {
                 FetchApi.API,
                 new FetchHandler(messaging, topics, backend.isCluster() ? settings.leaderOverlapMs() : 0));
         table.add(ListOffsetsApi.API, new ListOffsetsHandler(messaging, topics));
+        table.add(OffsetForLeaderEpochApi.API, new OffsetForLeaderEpochHandler(messaging, topics));
         AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions(), new GroupConfigs());
         SaslHandler.addTo(table, messaging.node().authentication());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);

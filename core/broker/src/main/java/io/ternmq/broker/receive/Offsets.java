@@ -7,12 +7,14 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.Progress;
@@ -105,6 +107,19 @@ public final class Offsets {
         client.principal().requireViewTopic(topic);
         int queueNo = queueNo(topic, queueId);
         return new Range(shard.queues().minOffset(queueNo), shard.queues().maxOffset(queueNo));
+    }
+
+    /** Returns the queue's epochs, or the initial one if the queue does not exist. */
+    public EpochHistory epochs(Client client, String topic, int queueId) {
+        client.principal().requireViewTopic(topic);
+        return shard.catalog().epochs(topic, queueId);
+    }
+
+    /** Queries the queue's end offset through the writer, so that a deposed leader cannot report an outdated one. */
+    public void confirmedEnd(Client client, String topic, int queueId, Callback<Long> callback) {
+        client.principal().requireViewTopic(topic);
+        int queueNo = queueNo(topic, queueId);
+        client.submit(StateCommand.read(new LoopCallback<>(client, callback), d -> d.nextOffset(queueNo)), callback);
     }
 
     /**

@@ -20,6 +20,7 @@ import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.ResponseCollector;
@@ -58,6 +59,7 @@ final class ReadJob {
     private final OffsetReadRequest request;
     private final ResponseCollector<? extends RecordSink, OffsetReadResult> response;
     private final int queueNo;
+    private final EpochHistory epochs;
     private final ConsumeLimiter consumeLimiter;
     private final @Nullable RecordFilter filter;
     private final @Nullable Connection member;
@@ -85,6 +87,7 @@ final class ReadJob {
         this.request = request;
         this.response = response;
         this.queueNo = queueNo;
+        this.epochs = consumeService.broker().catalog().epochs(request.topic(), request.queueId());
         this.consumeLimiter = consumeLimiter;
         this.claim = claim;
         this.member = client.member();
@@ -104,7 +107,12 @@ final class ReadJob {
     }
 
     void start() {
-        client.whenReady(this::acquireAndRead);
+        long validOffset = epochs.truncate(request.offset(), request.epoch());
+        if (validOffset < request.offset()) {
+            end(OffsetReadResult.Kind.OUT_OF_RANGE, validOffset);
+        } else {
+            client.whenReady(this::acquireAndRead);
+        }
     }
 
     int subscriptionBytes() {
@@ -446,7 +454,7 @@ final class ReadJob {
             redirectable.onRedirect(follower.brokerId(0), follower.address(0));
         }
         response.onSuccess(new OffsetReadResult(
-                kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo), queueNo));
+                kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo), queueNo, epochs));
     }
 
     private long nowMs() {

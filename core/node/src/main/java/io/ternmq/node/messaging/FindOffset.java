@@ -5,7 +5,9 @@ import io.ternmq.broker.receive.TimestampSearches;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.request.Callback;
+import java.util.Objects;
 
 /**
  * Finds an offset of one partition.
@@ -25,24 +27,38 @@ public record FindOffset(String topic, int queueId, Target target, long timestam
         /** The first message whose timestamp is at least the given one. */
         TIMESTAMP,
         /** The first message with the greatest timestamp. */
-        MAX_TIMESTAMP
+        MAX_TIMESTAMP,
+        /** Like {@link #END}, but never from a deposed leader. Only for a partition that has epochs. */
+        CONFIRMED_END
     }
 
     /**
      * @param offset {@link Messaging#NONE} if no message matches
      * @param timestampMs that message's; {@link Messaging#NONE} unless the target is a timestamp
+     * @param epochs the partition's
      */
-    public record Found(long offset, long timestampMs) {}
+    public record Found(long offset, long timestampMs, EpochHistory epochs) {
+        public Found {
+            epochs = Objects.requireNonNullElse(epochs, EpochHistory.NONE); // absent from an older node's response
+        }
+    }
 
     @Override
     public void execute(LocalShard shard, Client client, Callback<Found> callback) {
         Offsets offsets = BrokerServices.of(shard).consume.offsets();
         Offsets.Range range = offsets.range(client, topic, queueId);
+        EpochHistory epochs = offsets.epochs(client, topic, queueId);
         Callback<TimestampSearches.Match> matched =
-                callback.after(match -> callback.onSuccess(new Found(match.offset(), match.timestampMs())));
+                callback.after(match -> callback.onSuccess(new Found(match.offset(), match.timestampMs(), epochs)));
         switch (target) {
-            case FIRST -> callback.onSuccess(new Found(offsets.start(client, topic, queueId), Messaging.NONE));
-            case END -> callback.onSuccess(new Found(range.end(), Messaging.NONE));
+            case FIRST -> callback.onSuccess(new Found(offsets.start(client, topic, queueId), Messaging.NONE, epochs));
+            case END -> callback.onSuccess(new Found(range.end(), Messaging.NONE, epochs));
+            case CONFIRMED_END ->
+                offsets.confirmedEnd(
+                        client,
+                        topic,
+                        queueId,
+                        callback.after(end -> callback.onSuccess(new Found(end, Messaging.NONE, epochs))));
             case TIMESTAMP -> offsets.ofTimestamp(client, topic, queueId, timestampMs, matched);
             case MAX_TIMESTAMP -> offsets.ofMaxTimestamp(client, topic, queueId, matched);
         }

@@ -19,6 +19,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.OffsetReadResult;
@@ -523,6 +524,15 @@ public final class Messaging {
                 .offsets()
                 .range(shard.client(caller), topic, queueId)
                 .end();
+    }
+
+    public EpochHistory epochs(Caller caller, LocalShard shard, String topic, int queueId) {
+        return consume(shard).offsets().epochs(shard.client(caller), topic, queueId);
+    }
+
+    /** Returns where a consumer continues that reached an offset during an epoch, which is negative if it is unknown. */
+    public long validOffset(Caller caller, LocalShard shard, String topic, int queueId, long offset, int epoch) {
+        return epoch < 0 ? offset : epochs(caller, shard, topic, queueId).truncate(offset, epoch);
     }
 
     /** Finds an offset of a partition in any shard. */

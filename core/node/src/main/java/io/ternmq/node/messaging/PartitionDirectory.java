@@ -81,6 +81,14 @@ public final class PartitionDirectory {
                 router.metadata().catalog().featureLevel());
     }
 
+    /** Returns the partition's current epoch; negative before the upgrade is finalized. */
+    public int epoch(TopicPartitions topic, int partition) {
+        return router.shard(topic.shard(partition))
+                .catalog()
+                .epochs(topic.name(), topic.queue(partition))
+                .current();
+    }
+
     public int shardCount() {
         return router.count();
     }

@@ -2,6 +2,7 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.partition.EpochHistory;
 
 /**
  * The parameters of a client's read by offset. The client's {@link Profile} supplies the limits and the remaining
@@ -13,6 +14,7 @@ public final class Read {
     private final TopicSubscription subscription;
     private final int queueId;
     private final long offset;
+    private int epoch = EpochHistory.NO_EPOCH;
     private int count = 1;
     private int bytes;
     private long waitMs;
@@ -44,6 +46,12 @@ public final class Read {
         return this;
     }
 
+    /** Sets the epoch in which the reader reached the offset. If offsets were reused since, it is sent back to them. */
+    public Read epoch(int readerEpoch) {
+        epoch = readerEpoch;
+        return this;
+    }
+
     /** Also commits this offset for the group. */
     public Read commit(long committedOffset) {
         committed = committedOffset;
@@ -58,6 +66,7 @@ public final class Read {
                 subscription,
                 profile.tags == Profile.Tags.EXACT,
                 offset,
+                epoch,
                 count,
                 bytes,
                 waitMs,

@@ -146,7 +146,8 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
                     result.nextOffset(),
                     Math.min(start, result.minOffset()),
                     result.maxOffset(),
-                    result.queueNo()));
+                    result.queueNo(),
+                    result.epochs()));
         }
 
         private void onRead(OffsetReadResult result) {

@@ -151,7 +151,7 @@ final class FetchTest {
 
             assertThat(waiting.join().parts())
                     .extracting(Fetched.Part::result)
-                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("queueNo")
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("queueNo", "epochs")
                     .containsOnly(new OffsetReadResult(OffsetReadResult.Kind.NOTHING, 0, 0, 0));
         }
     }

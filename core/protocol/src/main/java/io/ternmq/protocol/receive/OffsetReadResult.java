@@ -1,5 +1,8 @@
 package io.ternmq.protocol.receive;
 
+import io.ternmq.protocol.partition.EpochHistory;
+import java.util.Objects;
+
 /**
  * The result of a read by offset.
  *
@@ -8,16 +11,22 @@ package io.ternmq.protocol.receive;
  * @param maxOffset the offset that the queue's next message will get
  * @param queueNo differs from that of every earlier queue in the shard, even of a deleted topic with the same name; or
  *     {@link #UNKNOWN_QUEUE}
+ * @param epochs the queue's; {@link EpochHistory#NONE} if it has none, or was not read
  */
-public record OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset, int queueNo) {
+public record OffsetReadResult(
+        Kind kind, long nextOffset, long minOffset, long maxOffset, int queueNo, EpochHistory epochs) {
 
     public static final int UNKNOWN_QUEUE = -1;
 
     /** The field of a pull response that carries {@link #queueNo}, for TernMQ's client. */
     public static final String QUEUE_NO_FIELD = "queueNo";
 
+    public OffsetReadResult {
+        epochs = Objects.requireNonNullElse(epochs, EpochHistory.NONE); // absent from an older node's response
+    }
+
     public OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
-        this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE);
+        this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE, EpochHistory.NONE);
     }
 
     /** Returns whether two results of one partition come from different topics, so that their offsets are unrelated. */

@@ -47,6 +47,9 @@ public enum StateKind {
     DELETING_GROUP(45),
     DELETING_GROUP_WITH_OFFSETS(46),
     DEAD_LETTER_RETENTION_COPIED(47),
+    PARTITION_EPOCHS(110),
+    HIGHEST_EPOCH(111),
+    UNCERTAIN_LOG_END(112),
     ;
 
     private static final StateKind[] ALL = values();

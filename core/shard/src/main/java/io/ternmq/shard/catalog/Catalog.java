@@ -2,6 +2,7 @@ package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateTable;
@@ -146,6 +147,13 @@ public final class Catalog {
 
     public @Nullable PartitionMap storedPartitionMap(Topic topic) {
         return shardCount.mapOf(topic);
+    }
+
+    /** Returns the epochs of one of this shard's queues. */
+    public EpochHistory epochs(String topic, int queueId) {
+        return featureLevel().isAtLeast(FeatureLevel.V0_2)
+                ? EpochPage.history(table, topic, queueId)
+                : EpochHistory.NONE;
     }
 
     /** Returns the group's configuration, or null if the group was never configured or used. */

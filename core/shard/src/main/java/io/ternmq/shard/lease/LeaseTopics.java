@@ -359,11 +359,17 @@ final class LeaseTopics {
     /**
      * Applies the action to each lease of the handle. Returns {@link LeaseStatus#DONE} if each message is still leased
      * under this handle or was already acknowledged. Otherwise returns a failure status.
+     *
+     * @param firstReusedOffset from this offset on, the handle names messages that no longer exist
      */
-    LeaseStatus forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, MessageLease> action) {
+    LeaseStatus forEachLease(LeaseHandle handle, long firstReusedOffset, BiConsumer<QueueLeases, MessageLease> action) {
         QueueLeases queue = get(handle.queue());
         LeaseStatus status = LeaseStatus.DONE;
         for (long offset : handle.offsets()) {
+            if (offset >= firstReusedOffset) {
+                status = LeaseStatus.UNKNOWN;
+                continue;
+            }
             LeaseStatus leaseStatus = queue == null
                     ? statusInIdleQueue(handle.queue(), offset)
                     : ofQueue(queue, offset, handle.popTimeMs(), action);

@@ -10,6 +10,7 @@ import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaims;
@@ -539,7 +540,7 @@ public final class Leases {
      */
     private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
         List<MessageLease> recorded = new ArrayList<>(0);
-        LeaseStatus status = topics.forEachLease(handle, (queue, messageLease) -> {
+        LeaseStatus status = topics.forEachLease(handle, firstReusedOffset(handle), (queue, messageLease) -> {
             if (messageLease.hasExpired() || (isReplicated && messageLease.hasPersistedDeadline())) {
                 recorded.add(messageLease);
             }
@@ -554,6 +555,14 @@ public final class Leases {
             }
         }
         return status;
+    }
+
+    /** A lease that was loaded from the log matches any handle, even one for a lost message at the same offset. */
+    private long firstReusedOffset(LeaseHandle handle) {
+        return handle.popTimeMs() == MessageLease.ANY_POP_TIME
+                ? Long.MAX_VALUE
+                : EpochPage.firstReusedSince(
+                        state.table(), handle.queue().topic(), handle.queue().queueId(), handle.popTimeMs());
     }
 
     private MessageProgress find(QueueRef queue, long offset) {

@@ -6,6 +6,7 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.Outcomes;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.EpochMillis;
@@ -29,6 +30,14 @@ public final class OffsetClient {
         CompletableFuture<Long> begin = fetchOffset(call(RequestCode.GET_MIN_OFFSET, partition), partition);
         CompletableFuture<Long> end = fetchOffset(call(RequestCode.GET_MAX_OFFSET, partition), partition);
         return begin.thenCombine(end, (first, last) -> new OffsetRange(Math.max(0, first), Math.max(first, last)));
+    }
+
+    /** Returns {@link EpochHistory#NO_EPOCH} if the server has no epochs, or rejects the query. */
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        Call call = call(RequestCode.GET_MAX_OFFSET, partition).field(EpochHistory.FIELD, true);
+        return routes.find(partition)
+                .thenCompose(connection ->
+                        call.to(connection, response -> response.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH)));
     }
 
     /** Returns the offset of the first message stored at or after the given time. */
@@ -65,15 +74,25 @@ public final class OffsetClient {
     }
 
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return Outcomes.ofParts(
-                        offsets.entrySet().stream().map(entry -> commit(group, entry.getKey(), entry.getValue())))
+        return commit(group, offsets, Map.of());
+    }
+
+    /** @param epochs in which the offsets were reached, where they are known */
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
+        return Outcomes.ofParts(offsets.entrySet().stream()
+                        .map(entry -> commit(
+                                group,
+                                entry.getKey(),
+                                entry.getValue(),
+                                epochs.getOrDefault(entry.getKey(), EpochHistory.NO_EPOCH))))
                 .thenAccept(committed -> {});
     }
 
-    private CompletableFuture<Void> commit(String group, Partition partition, long offset) {
+    private CompletableFuture<Void> commit(String group, Partition partition, long offset, int epoch) {
         Call call = call(RequestCode.UPDATE_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
                 .field("commitOffset", offset)
+                .field(EpochHistory.FIELD, epoch)
                 .change();
         return routes.find(partition).thenCompose(call::expect);
     }

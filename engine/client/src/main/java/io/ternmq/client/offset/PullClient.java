@@ -10,8 +10,10 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.PullRedirect;
@@ -66,11 +68,12 @@ public final class PullClient {
      * The messages of a pull, in order, and the offset at which the next pull starts.
      *
      * @param queueNo see {@link OffsetReadResult#queueNo}
+     * @param epoch the partition's, or {@link EpochHistory#NO_EPOCH}
      */
-    public record Found<M>(List<M> messages, long nextOffset, int queueNo) {
+    public record Found<M>(List<M> messages, long nextOffset, int queueNo, int epoch) {
 
         public Found(List<M> messages, long nextOffset) {
-            this(messages, nextOffset, OffsetReadResult.UNKNOWN_QUEUE);
+            this(messages, nextOffset, OffsetReadResult.UNKNOWN_QUEUE, EpochHistory.NO_EPOCH);
         }
     }
 
@@ -123,8 +126,11 @@ public final class PullClient {
     private <M> CompletableFuture<Found<M>> read(
             ReadRequest request, Records<M> records, int queueNo, long deadlineNs) {
         return pull(request, records, deadlineNs).thenCompose(response -> {
+            if (ReaderState.of(request.history()).isOutdatedBy(response.epoch())) {
+                return CompletableFuture.completedFuture(response); // the reader must learn its new offset first
+            }
             if (OffsetReadResult.isRecreated(queueNo, response.queueNo())) {
-                return read(at(request, 0), records, response.queueNo(), deadlineNs);
+                return read(at(request, 0, response.epoch()), records, response.queueNo(), deadlineNs);
             }
             boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
             if (!response.messages().isEmpty() || timedOut) {
@@ -132,7 +138,7 @@ public final class PullClient {
             }
             // Everything was filtered out, or the offset moved: continue from the offset that the server
             // returned.
-            return read(at(request, response.nextOffset()), records, response.queueNo(), deadlineNs);
+            return read(at(request, response.nextOffset(), response.epoch()), records, response.queueNo(), deadlineNs);
         });
     }
 
@@ -170,6 +176,7 @@ public final class PullClient {
                 .field("topic", request.partition().topic())
                 .field("queueId", request.partition().id())
                 .field("queueOffset", request.offset())
+                .field(EpochHistory.FIELD, ReaderState.of(request.history()).epoch())
                 .field("maxMsgNums", request.countMax())
                 .field("maxMsgBytes", BYTES_MAX)
                 .field(RecordBatchLayout.FIELD, records.acceptsBatches())
@@ -190,13 +197,14 @@ public final class PullClient {
     private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
         followers.onResponse(request, response.get(PullRedirect.ADDRESS));
         int queueNo = (int) response.getLong(OffsetReadResult.QUEUE_NO_FIELD, OffsetReadResult.UNKNOWN_QUEUE);
+        int epoch = response.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH);
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->
-                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"), queueNo);
+                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"), queueNo, epoch);
             case ResponseCode.PULL_NOT_FOUND ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()), queueNo);
+                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()), queueNo, epoch);
             case ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset"), queueNo);
+                new Found<>(List.of(), response.getLong("nextBeginOffset"), queueNo, epoch);
             default -> {
                 routeCache.invalidate(request.partition().topic());
                 throw WireErrors.rejected(what(request), response);
@@ -204,13 +212,14 @@ public final class PullClient {
         };
     }
 
-    private static ReadRequest at(ReadRequest request, long offset) {
+    private static ReadRequest at(ReadRequest request, long offset, int epoch) {
         return new ReadRequest(
                 request.group(),
                 request.partition(),
                 offset,
                 request.filter(),
                 request.countMax(),
-                request.waitAtMost());
+                request.waitAtMost(),
+                ReaderState.initial(epoch));
     }
 }

@@ -8,6 +8,7 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import java.time.Duration;
@@ -22,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads by offset, and notices when a log has lost its end. A restored or rescued server gives the lost offsets to new
- * messages, which a running reader would skip. So the first response after any new connection is held back until the
- * reader's last message is confirmed. Thread-safe.
+ * messages, which a running reader would skip. The server notices that by the reader's epoch. Other servers have no
+ * epochs, and a directory may be replaced by an earlier copy, so the first response after any new connection is also
+ * held back until the reader's last message is confirmed. Thread-safe.
  */
 public final class ValidatedReads implements ConnectionListener {
     private static final Logger LOG = LoggerFactory.getLogger(ValidatedReads.class);
@@ -71,9 +73,20 @@ public final class ValidatedReads implements ConnectionListener {
     public void lost(ServerConnection serverConnection) {}
 
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
-        ReaderHistory history = request.history() instanceof ReaderHistory known ? known : ReaderHistory.NONE;
+        ReaderState state = ReaderState.of(request.history());
+        ReaderHistory history = state.detail() instanceof ReaderHistory known ? known : ReaderHistory.NONE;
         return pulls.read(request, history.queueNo()).thenCompose(response -> {
-            LastRead last = OffsetReadResult.isRecreated(history.queueNo(), response.queueNo()) ? null : history.last();
+            boolean isNewEpoch = state.isOutdatedBy(response.epoch());
+            if (isNewEpoch && response.nextOffset() < request.offset()) {
+                LOG.warn(
+                        "The server no longer has the messages before offset {} of {}, as after a restore; resuming at offset {}",
+                        request.offset(),
+                        request.partition(),
+                        response.nextOffset());
+            }
+            LastRead last = isNewEpoch || OffsetReadResult.isRecreated(history.queueNo(), response.queueNo())
+                    ? null
+                    : history.last();
             long count = connectCount.get();
             if (last == null || last.connectCount() == count) {
                 return CompletableFuture.completedFuture(withHistory(response, last, count));
@@ -93,7 +106,10 @@ public final class ValidatedReads implements ConnectionListener {
         } else if (earlier != null) {
             last = new LastRead(earlier.sample(), earlier.readMs(), count);
         }
-        return new ReadResponse(messages, response.nextOffset(), new ReaderHistory(response.queueNo(), last));
+        return new ReadResponse(
+                messages,
+                response.nextOffset(),
+                new ReaderState(response.epoch(), new ReaderHistory(response.queueNo(), last)));
     }
 
     /** Retention and compaction remove messages without moving the end back, so a gap below the end is no loss. */

@@ -4,11 +4,12 @@ import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
+import io.ternmq.runtime.read.Positions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ final class PartitionLoop {
     private final TopicPlan topic;
     private final Workers<ReadBatch.Piece> workers;
     private final Partition partition;
-    private final LongConsumer moved;
+    private final Positions positions;
     private final ReadFailurePolicy failures;
     private final OutageLog outageLog;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -44,20 +45,21 @@ final class PartitionLoop {
             TopicPlan topic,
             Workers<ReadBatch.Piece> workers,
             Partition partition,
-            LongConsumer moved,
+            Positions positions,
             ReadFailurePolicy failures) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
         this.workers = workers;
         this.partition = partition;
-        this.moved = moved;
+        this.positions = positions;
         this.failures = failures;
         this.outageLog = new OutageLog(LOG, "Reading " + partition);
     }
 
-    synchronized void start(long fromOffset, boolean startsPaused) {
+    synchronized void start(long fromOffset, int epoch, boolean startsPaused) {
         offset = fromOffset;
+        history = ReaderState.initial(epoch);
         started = true;
         paused = startsPaused;
         readNext();
@@ -148,7 +150,7 @@ final class PartitionLoop {
     private void advance(long nextOffset) {
         if (nextOffset != offset) {
             offset = nextOffset;
-            moved.accept(nextOffset);
+            positions.moved(partition, nextOffset, ReaderState.of(history).epoch());
         }
     }
 

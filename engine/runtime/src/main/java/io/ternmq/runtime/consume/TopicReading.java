@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -201,8 +200,9 @@ final class TopicReading implements TopicConsumption {
     /** Starts a loop once earlier loops of the same partition have finished. */
     private CompletableFuture<Void> startAfterPrevious(Partition partition, PartitionLoop loop) {
         return previousStopped(partition)
-                .thenCompose(any -> options.positions().startOffset(partition))
-                .thenAccept(offset -> start(loop, offset))
+                .thenCompose(any -> options.positions().startEpoch(partition))
+                .thenCompose(epoch ->
+                        options.positions().startOffset(partition).thenAccept(offset -> start(loop, offset, epoch)))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         removeLoop(partition, loop);
@@ -216,12 +216,12 @@ final class TopicReading implements TopicConsumption {
     }
 
     private PartitionLoop loop(Partition partition) {
-        LongConsumer moved = offset -> options.positions().moved(partition, offset);
-        return new PartitionLoop(engine, plan, topic, workers, partition, moved, options.failures());
+
+        return new PartitionLoop(engine, plan, topic, workers, partition, options.positions(), options.failures());
     }
 
-    private synchronized void start(PartitionLoop loop, long offset) {
-        loop.start(offset, paused);
+    private synchronized void start(PartitionLoop loop, long offset, int epoch) {
+        loop.start(offset, epoch, paused);
     }
 
     @Override

@@ -250,9 +250,18 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        Map<Partition, Long> stored = new HashMap<>();
-        offsets.forEach((partition, offset) -> stored.put(stored(partition), offset));
-        return engine.commit(escape(group), stored);
+        return commit(group, offsets, Map.of());
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
+        return engine.commit(escape(group), byStoredName(offsets), byStoredName(epochs));
+    }
+
+    private static <V> Map<Partition, V> byStoredName(Map<Partition, V> values) {
+        Map<Partition, V> stored = new HashMap<>();
+        values.forEach((partition, value) -> stored.put(stored(partition), value));
+        return stored;
     }
 
     @Override
@@ -263,6 +272,11 @@ public final class EscapingEngine implements Engine {
     @Override
     public int readAheadCount() {
         return engine.readAheadCount();
+    }
+
+    @Override
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        return engine.epoch(stored(partition));
     }
 
     @Override

@@ -11,5 +11,9 @@ interface ConsumerOffsetStore {
     /** Returns the next offset to read, or empty if none is committed. */
     CompletableFuture<OptionalLong> find(Partition partition);
 
-    CompletableFuture<Void> commit(Map<Partition, Long> offsets);
+    /** Returns the epoch in which the result of a later {@link #find} is valid. */
+    CompletableFuture<Integer> epoch(Partition partition);
+
+    /** @param epochs in which the offsets were reached, where they are known */
+    CompletableFuture<Void> commit(Map<Partition, Long> offsets, Map<Partition, Integer> epochs);
 }

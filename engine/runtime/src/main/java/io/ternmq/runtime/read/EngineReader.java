@@ -10,6 +10,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads partitions round-robin. Not thread-safe. */
@@ -94,6 +96,9 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         Awaiting.get(plan.positions().initOffsets(plan.topic(), partitions));
         for (Partition partition : partitions) {
             if (!next.containsKey(partition)) {
+                histories.put(
+                        partition,
+                        ReaderState.initial(Awaiting.get(plan.positions().startEpoch(partition))));
                 next.put(partition, Awaiting.get(plan.positions().startOffset(partition)));
             }
         }
@@ -175,7 +180,13 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
      */
     private boolean readNow(Partition partition, int countMax, List<ReceivedMessage> messages) {
         try {
-            collect(partition, readAhead.read(request(partition, countMax - messages.size(), Duration.ZERO)), messages);
+            ReadRequest request = request(partition, countMax - messages.size(), Duration.ZERO);
+            ReadResponse response = readAhead.read(request);
+            collect(partition, response, messages);
+            if (response.messages().isEmpty()
+                    && ReaderState.of(request.history()).isOutdatedBy(epoch(partition))) {
+                collect(partition, readAhead.read(request(partition, request.countMax(), Duration.ZERO)), messages);
+            }
             return true;
         } catch (RuntimeException e) {
             if (messages.isEmpty()) {
@@ -268,22 +279,22 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     @Override
     public void seek(Partition partition, long offset) {
         position(partition); // rejects an unknown partition
-        jump(partition, Awaiting.get(engine.range(partition)).clamp(offset));
+        jump(partition, () -> Awaiting.get(engine.range(partition)).clamp(offset));
     }
 
     @Override
     public void seek(Instant time) {
-        partitions().forEach(partition -> jump(partition, Awaiting.get(engine.offsetAt(partition, time))));
+        partitions().forEach(partition -> jump(partition, () -> Awaiting.get(engine.offsetAt(partition, time))));
     }
 
     @Override
     public void seekToBeginning() {
-        partitions().forEach(partition -> jump(partition, range(partition).begin()));
+        partitions().forEach(partition -> jump(partition, () -> range(partition).begin()));
     }
 
     @Override
     public void seekToEnd() {
-        partitions().forEach(partition -> jump(partition, range(partition).end()));
+        partitions().forEach(partition -> jump(partition, () -> range(partition).end()));
     }
 
     @Override
@@ -322,15 +333,21 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         return Awaiting.get(engine.range(partition));
     }
 
-    private void jump(Partition partition, long offset) {
+    private void jump(Partition partition, LongSupplier target) {
+        int epoch = Awaiting.get(engine.epoch(partition));
+        long offset = target.getAsLong();
         caughtUpReads = 0;
         readAhead.discard(partition);
-        histories.remove(partition);
+        histories.put(partition, ReaderState.initial(epoch));
         move(partition, offset);
     }
 
     private void move(Partition partition, long offset) {
         next.put(partition, offset);
-        plan.positions().moved(partition, offset);
+        plan.positions().moved(partition, offset, epoch(partition));
+    }
+
+    private int epoch(Partition partition) {
+        return ReaderState.of(histories.get(partition)).epoch();
     }
 }

@@ -15,7 +15,12 @@ record GroupOffsets(Engine engine, String group) implements ConsumerOffsetStore 
     }
 
     @Override
-    public CompletableFuture<Void> commit(Map<Partition, Long> offsets) {
-        return engine.commit(group, offsets);
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        return engine.epoch(partition);
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
+        return engine.commit(group, offsets, epochs);
     }
 }

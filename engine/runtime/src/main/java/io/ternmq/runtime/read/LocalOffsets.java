@@ -2,6 +2,7 @@ package io.ternmq.runtime.read;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.ReaderState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores offsets in memory and, optionally, in a file. */
 final class LocalOffsets implements ConsumerOffsetStore {
+
+    /** An epoch is stored like the offset of a partition with this prefix, so earlier versions can read the file. */
+    private static final String EPOCH_PREFIX = "is the epoch of ";
 
     private final Engine engine;
     private final @Nullable OffsetsFile file;
@@ -35,7 +39,7 @@ final class LocalOffsets implements ConsumerOffsetStore {
     /**
      * Returns the stored offset. An offset beyond the partition's end belongs to a deleted topic of the same name. In
      * that case, returns the partition's first offset. The check is needed because readers are not notified when a
-     * topic is deleted.
+     * topic is deleted. An offset of an earlier epoch is returned as it is, because the first read corrects it.
      */
     @Override
     public CompletableFuture<OptionalLong> find(Partition partition) {
@@ -43,14 +47,41 @@ final class LocalOffsets implements ConsumerOffsetStore {
         return offset == null
                 ? CompletableFuture.completedFuture(OptionalLong.empty())
                 : engine.range(partition)
-                        .thenApply(range -> OptionalLong.of(offset > range.end() ? range.begin() : offset));
+                        .thenCompose(range -> offset <= range.end()
+                                ? CompletableFuture.completedFuture(offset)
+                                : isOutdated(partition)
+                                        .thenApply(isOutdated -> isOutdated ? offset : Long.valueOf(range.begin())))
+                        .thenApply(OptionalLong::of);
+    }
+
+    private CompletableFuture<Boolean> isOutdated(Partition partition) {
+        return engine.epoch(partition).thenApply(new ReaderState(storedEpoch(partition), null)::isOutdatedBy);
+    }
+
+    @Override
+    public CompletableFuture<Integer> epoch(Partition partition) {
+        int stored = storedEpoch(partition);
+        return stored == ReaderState.NO_EPOCH || !offsets.containsKey(partition.toString())
+                ? engine.epoch(partition)
+                : CompletableFuture.completedFuture(stored);
+    }
+
+    private int storedEpoch(Partition partition) {
+        return offsets.getOrDefault(EPOCH_PREFIX + partition, (long) ReaderState.NO_EPOCH)
+                .intValue();
     }
 
     /** Writes on the common pool, because the calling thread may not be allowed to block. */
     @Override
-    public CompletableFuture<Void> commit(Map<Partition, Long> changed) {
+    public CompletableFuture<Void> commit(Map<Partition, Long> changed, Map<Partition, Integer> epochs) {
         Map<String, Long> named = new TreeMap<>();
-        changed.forEach((partition, offset) -> named.put(partition.toString(), offset));
+        changed.forEach((partition, offset) -> {
+            named.put(partition.toString(), offset);
+            int epoch = epochs.getOrDefault(partition, ReaderState.NO_EPOCH);
+            if (epoch != ReaderState.NO_EPOCH || storedEpoch(partition) != ReaderState.NO_EPOCH) {
+                named.put(EPOCH_PREFIX + partition, (long) epoch);
+            }
+        });
         offsets.putAll(named);
         OffsetsFile kept = file;
         return kept == null

@@ -6,6 +6,7 @@ import io.ternmq.StartAt;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
+import io.ternmq.engine.ReaderState;
 import io.ternmq.runtime.message.Awaiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class Positions {
     private final Start sinceNow;
     private final Map<String, Set<Partition>> seen = new ConcurrentHashMap<>();
     private final Map<Partition, Long> moved = new HashMap<>();
+    private final Map<Partition, Integer> movedEpochs = new HashMap<>();
     private final Set<Partition> revoked = new HashSet<>();
     private CompletableFuture<Void> committing = CompletableFuture.completedFuture(null);
 
@@ -92,7 +94,8 @@ public final class Positions {
         List<Partition> added = partitions.stream()
                 .filter(partition -> before == null || !before.contains(partition))
                 .toList();
-        return commitInitial(added, before == null)
+        return EachPartition.query(added, engine::epoch)
+                .thenCompose(epochs -> commitInitial(added, before == null, epochs))
                 .exceptionallyCompose(Positions::notStarted)
                 .thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
     }
@@ -105,16 +108,17 @@ public final class Positions {
                         : failure);
     }
 
-    private CompletableFuture<Void> commitInitial(List<Partition> added, boolean isInitial) {
+    private CompletableFuture<Void> commitInitial(
+            List<Partition> added, boolean isInitial, Map<Partition, Integer> epochs) {
         // Fetch the end offsets before checking for committed offsets. The offsets that we commit are then not higher
         // than those that another member commits concurrently.
         return offsets(added, isInitial ? start : sinceNow)
                 .thenCompose(latest -> withoutOffset(added).thenCompose(without -> {
                     if (isInitial && !without.isEmpty() && without.size() < added.size()) {
-                        return commitInitialOfAdded(without);
+                        return commitInitialOfAdded(without, epochs);
                     }
                     latest.keySet().retainAll(without);
-                    return store.commit(latest);
+                    return store.commit(latest, epochs);
                 }));
     }
 
@@ -122,7 +126,7 @@ public final class Positions {
      * Commits initial offsets when only some partitions of a topic lack a committed offset. Either those partitions
      * were added while no member ran, or another member is committing their offsets right now.
      */
-    private CompletableFuture<Void> commitInitialOfAdded(List<Partition> added) {
+    private CompletableFuture<Void> commitInitialOfAdded(List<Partition> added, Map<Partition, Integer> epochs) {
         CompletableFuture<List<Partition>> delayed = new CompletableFuture<>();
         if (isShared) {
             engine.schedule(PEER_START_GRACE, () -> delayed.complete(added));
@@ -131,7 +135,7 @@ public final class Positions {
         }
         return delayed.thenCompose(this::withoutOffset)
                 .thenCompose(without -> offsets(without, Start.at(StartAt.EARLIEST)))
-                .thenCompose(store::commit);
+                .thenCompose(offsets -> store.commit(offsets, epochs));
     }
 
     private CompletableFuture<List<Partition>> withoutOffset(List<Partition> partitions) {
@@ -144,6 +148,11 @@ public final class Positions {
 
     private CompletableFuture<Map<Partition, Long>> offsets(List<Partition> partitions, Start from) {
         return EachPartition.query(partitions, partition -> from.in(partition, engine));
+    }
+
+    /** Returns the epoch of a partition's {@link #startOffset}. Call it first, so that a restore in between is noticed. */
+    public CompletableFuture<Integer> startEpoch(Partition partition) {
+        return store.epoch(partition);
     }
 
     /** Returns the start offset of a partition that was passed to {@link #initOffsets}. */
@@ -176,7 +185,13 @@ public final class Positions {
     }
 
     /** Records the next offset to read, after progress or a seek. */
-    public synchronized void moved(Partition partition, long offset) {
+    public void moved(Partition partition, long offset) {
+        moved(partition, offset, ReaderState.NO_EPOCH);
+    }
+
+    /** Like {@link #moved(Partition, long)}, with the epoch in which the offset was reached. */
+    public synchronized void moved(Partition partition, long offset, int epoch) {
+        movedEpochs.put(partition, epoch);
         moved.put(partition, offset);
     }
 
@@ -191,17 +206,19 @@ public final class Positions {
     private CompletableFuture<Void> commitNow() {
         Map<Partition, Long> offsets;
         Map<Partition, Long> own;
+        Map<Partition, Integer> epochs;
         synchronized (this) {
             offsets = Map.copyOf(moved);
+            epochs = Map.copyOf(movedEpochs);
             moved.clear();
             own = new HashMap<>(offsets);
             own.keySet().removeAll(revoked);
         }
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        all.add(store.commit(own));
+        all.add(store.commit(own, epochs));
         offsets.forEach((partition, offset) -> {
             if (!own.containsKey(partition)) {
-                all.add(commitUnlessStale(partition, offset));
+                all.add(commitUnlessStale(partition, offset, epochs));
             }
         });
         return Futures.all(all).whenComplete((nothing, failure) -> {
@@ -211,11 +228,12 @@ public final class Positions {
         });
     }
 
-    private CompletableFuture<Void> commitUnlessStale(Partition partition, long offset) {
+    private CompletableFuture<Void> commitUnlessStale(
+            Partition partition, long offset, Map<Partition, Integer> epochs) {
         return store.find(partition)
                 .thenCompose(committed -> committed.isPresent() && committed.getAsLong() > offset
                         ? CompletableFuture.allOf()
-                        : store.commit(Map.of(partition, offset)));
+                        : store.commit(Map.of(partition, offset), epochs));
     }
 
     private synchronized void retryLater(Map<Partition, Long> offsets) {

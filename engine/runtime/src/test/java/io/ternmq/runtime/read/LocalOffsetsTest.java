@@ -46,7 +46,7 @@ class LocalOffsetsTest {
 
     @Test
     void savedOffsetsAreLoadedByTheNextInstance() {
-        assertThat(opened().commit(Map.of(FIRST, 42L))).succeedsWithin(LONG);
+        assertThat(opened().commit(Map.of(FIRST, 42L), Map.of())).succeedsWithin(LONG);
         assertThat(opened().find(FIRST)).isCompletedWithValue(OptionalLong.of(42));
         assertThat(opened().find(OTHER)).isCompletedWithValue(OptionalLong.empty());
     }
@@ -55,14 +55,14 @@ class LocalOffsetsTest {
     void sharedFileKeepsOtherConsumersOffsets() {
         LocalOffsets one = opened();
         LocalOffsets other = opened();
-        assertThat(one.commit(Map.of(FIRST, 5L))).succeedsWithin(LONG);
-        assertThat(other.commit(Map.of(OTHER, 6L))).succeedsWithin(LONG);
+        assertThat(one.commit(Map.of(FIRST, 5L), Map.of())).succeedsWithin(LONG);
+        assertThat(other.commit(Map.of(OTHER, 6L), Map.of())).succeedsWithin(LONG);
         assertThat(file).hasContent("5 orders/a/0\n6 refunds/a/0\n");
     }
 
     @Test
     void anOffsetBehindTheEndIsOneOfAnEarlierTopic() {
-        assertThat(opened().commit(Map.of(FIRST, 42L))).succeedsWithin(LONG);
+        assertThat(opened().commit(Map.of(FIRST, 42L), Map.of())).succeedsWithin(LONG);
         range = new OffsetRange(0, 42);
         assertThat(opened().find(FIRST)).isCompletedWithValue(OptionalLong.of(42));
         range = new OffsetRange(0, 41);
@@ -83,7 +83,7 @@ class LocalOffsetsTest {
         Path sub = Files.createDirectory(folder.resolve("sub"));
         LocalOffsets offsets = new LocalOffsets(engine, new OffsetsFile(sub.resolve("offsets")));
         Files.delete(sub);
-        assertThat(offsets.commit(Map.of(FIRST, 1L))).failsWithin(LONG);
+        assertThat(offsets.commit(Map.of(FIRST, 1L), Map.of())).failsWithin(LONG);
     }
 
     /** It may be a thread that other connections wait for. */
@@ -93,7 +93,7 @@ class LocalOffsetsTest {
         CountDownLatch asked = new CountDownLatch(1);
         synchronized (OffsetsFile.LOCK) {
             new Thread(() -> {
-                        CompletableFuture<Void> unused = offsets.commit(Map.of(FIRST, 1L));
+                        CompletableFuture<Void> unused = offsets.commit(Map.of(FIRST, 1L), Map.of());
                         asked.countDown();
                     })
                     .start();

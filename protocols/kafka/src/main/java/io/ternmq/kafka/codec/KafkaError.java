@@ -51,6 +51,8 @@ public enum KafkaError {
     NON_EMPTY_GROUP(68),
     GROUP_ID_NOT_FOUND(69),
     FETCH_SESSION_ID_NOT_FOUND(70),
+    FENCED_LEADER_EPOCH(74),
+    UNKNOWN_LEADER_EPOCH(75),
     UNSUPPORTED_COMPRESSION_TYPE(76),
     MEMBER_ID_REQUIRED(79),
     GROUP_MAX_SIZE_REACHED(81),
@@ -108,5 +110,13 @@ public enum KafkaError {
             case OUTCOME_UNKNOWN -> REQUEST_TIMED_OUT;
             case BUSY, STALE_ROUTE, FAILED, STOPPED -> NOT_LEADER_OR_FOLLOWER;
         };
+    }
+
+    /** Compares the epoch in a client's metadata with the partition's. Either is negative if there is none. */
+    public static KafkaError ofEpoch(int clientEpoch, int epoch) {
+        if (clientEpoch < 0 || epoch < 0 || clientEpoch == epoch) {
+            return NONE;
+        }
+        return clientEpoch < epoch ? FENCED_LEADER_EPOCH : UNKNOWN_LEADER_EPOCH;
     }
 }

@@ -10,17 +10,14 @@ import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.ApiHandler;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
-import io.ternmq.kafka.connection.PartialResults;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.messaging.FindOffset;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 /** Finds the offsets of partitions, one after the other, because a search by time reads the log. */
@@ -44,24 +41,16 @@ public final class ListOffsetsHandler implements ApiHandler<Request, Response> {
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
-        var results = new PartialResults();
-        Queue<Runnable> lookups = new ArrayDeque<>();
-        Runnable next = () -> client.callerLoop().execute(() -> {
-            if (client.isOpen() && !lookups.isEmpty()) {
-                client.guard(lookups.remove());
-            }
-        });
+        var lookups = new SerialLookups(client);
         List<TopicOffsets> found = new ArrayList<>();
         for (WantedTopic topic : request.topics()) {
             List<PartitionOffset> partitions = new ArrayList<>();
             found.add(new TopicOffsets(topic.name(), partitions));
             for (WantedPartition partition : topic.partitions()) {
-                Consumer<PartitionOffset> result = results.reserve(partitions).andThen(done -> next.run());
-                lookups.add(() -> find(client, topic.name(), partition, result));
+                lookups.add(partitions, result -> find(client, topic.name(), partition, result));
             }
         }
-        results.whenComplete(() -> exchange.respond(new Response(0, found)));
-        next.run();
+        lookups.run(() -> exchange.respond(new Response(0, found)));
     }
 
     private void find(KafkaConnection client, String name, WantedPartition wanted, Consumer<PartitionOffset> result) {
@@ -78,9 +67,17 @@ public final class ListOffsetsHandler implements ApiHandler<Request, Response> {
                 topic.shard(partition),
                 new FindOffset(topic.name(), topic.queue(partition), target, wanted.timestamp()),
                 Callback.of(
-                        found -> result.accept(new PartitionOffset(
-                                partition, KafkaError.NONE, found.timestampMs(), found.offset(), NONE)),
+                        found -> result.accept(describe(wanted, found)),
                         failure -> result.accept(rejected(topic, partition, target, failure.errorCode()))));
+    }
+
+    private static PartitionOffset describe(WantedPartition wanted, FindOffset.Found found) {
+        KafkaError error =
+                KafkaError.ofEpoch(wanted.currentLeaderEpoch(), found.epochs().current());
+        int epoch = found.offset() < 0 ? NONE : found.epochs().epochAt(found.offset());
+        return error == KafkaError.NONE
+                ? new PartitionOffset(wanted.partitionIndex(), error, found.timestampMs(), found.offset(), epoch)
+                : failed(wanted.partitionIndex(), error);
     }
 
     private static FindOffset.Target target(long timestamp) {

@@ -18,6 +18,7 @@ import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.message.BatchedRecords;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -53,7 +54,8 @@ final class PendingFetch {
     private int encodedBytes;
 
     /** A partition that is read, and its place in the response. */
-    private record Source(Fetch.Position position, int partition, List<PartitionData> siblings, int index) {}
+    private record Source(
+            Fetch.Position position, int partition, int clientEpoch, List<PartitionData> siblings, int index) {}
 
     /**
      * Where a connection's next fetch starts, so that the size limit starves no partition. It advances by the golden
@@ -105,7 +107,8 @@ final class PendingFetch {
                             topic.queue(number),
                             partition.fetchOffset(),
                             partition.partitionMaxBytes());
-                    sources.add(new Source(position, number, partitions, partitions.size()));
+                    sources.add(new Source(
+                            position, number, partition.currentLeaderEpoch(), partitions, partitions.size()));
                 }
                 partitions.add(withoutRange(number, error));
             }
@@ -194,6 +197,11 @@ final class PendingFetch {
         if (error != null) {
             return withoutRange(source.partition, KafkaError.ofRead(error));
         }
+        KafkaError fenced =
+                KafkaError.ofEpoch(source.clientEpoch, result.epochs().current());
+        if (fenced != KafkaError.NONE) {
+            return withoutRange(source.partition, fenced);
+        }
         if (result.kind() == OffsetReadResult.Kind.OUT_OF_RANGE) {
             return withoutRange(source.partition, KafkaError.OFFSET_OUT_OF_RANGE);
         }
@@ -212,7 +220,10 @@ final class PendingFetch {
     private ByteBuffer records(Fetch.Position position, Fetched.Part part) {
         long offset = position.offset();
         int lengthMax = Math.max(0, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)) - encodedBytes;
-        long nextOffset = Math.min(part.result().nextOffset(), offset + Integer.MAX_VALUE);
+        EpochHistory epochs = part.result().epochs();
+        int epoch = epochs.epochAt(offset);
+        // A batch has one epoch, so it ends with that of its first offset.
+        long nextOffset = epochs.truncate(Math.min(part.result().nextOffset(), offset + Integer.MAX_VALUE), epoch);
         if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.HEADER_BYTES)) {
             return ByteBuffer.allocate(0);
         }
@@ -229,7 +240,7 @@ final class PendingFetch {
             return ByteBuffer.allocate(0);
         }
         encodedBytes += batch.length();
-        return batch.finish(nextOffset);
+        return batch.finish(nextOffset, epoch);
     }
 
     private static PartitionData withoutRange(int partition, KafkaError error) {

@@ -33,9 +33,6 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
 
     private static final UUID NO_ID = new UUID(0, 0);
 
-    /** Tells clients not to validate their positions. Readers see only committed records, which are never truncated. */
-    private static final int NO_EPOCH = -1;
-
     private final KafkaTopics topics;
     private final KafkaBrokers brokers;
     private final int newTopicPartitions;
@@ -170,7 +167,7 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                         replicas.isEmpty() ? KafkaError.LEADER_NOT_AVAILABLE : KafkaError.NONE,
                         i,
                         replicas.isEmpty() ? KafkaBrokers.NO_LEADER : replicas.get(0),
-                        NO_EPOCH,
+                        topics.directory().epoch(topic, i),
                         replicas,
                         replicas,
                         List.of()));

@@ -201,10 +201,15 @@ public final class BatchEncoder {
      * @param nextOffset where the consumer continues; it lies beyond the last message if later ones were compacted away
      */
     public ByteBuffer finish(long nextOffset) {
+        return finish(nextOffset, NONE);
+    }
+
+    /** Like {@link #finish(long)}, for messages that were all stored in one epoch of their partition. */
+    public ByteBuffer finish(long nextOffset, int epoch) {
         ByteBuffer batch = ByteBuffer.wrap(out, 0, length)
                 .putLong(BatchLayout.BASE_OFFSET, baseOffset)
                 .putInt(BatchLayout.LENGTH, length - BatchLayout.LEADER_EPOCH)
-                .putInt(BatchLayout.LEADER_EPOCH, NONE)
+                .putInt(BatchLayout.LEADER_EPOCH, epoch)
                 .put(BatchLayout.MAGIC, BatchLayout.VERSION)
                 .putInt(BatchLayout.LAST_OFFSET_DELTA, Math.toIntExact(nextOffset - 1 - baseOffset))
                 .putLong(BatchLayout.BASE_TIMESTAMP, baseTimestamp)

@@ -3,6 +3,7 @@ package io.ternmq.remoting.client;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.request.Callback;
@@ -18,15 +19,19 @@ public final class OffsetRequests {
     private OffsetRequests() {}
 
     public static void commit(Exchange exchange, RemotingFrame request) {
-        exchange.messaging()
-                .commit(
+        String group = request.getRequired("consumerGroup");
+        String topic = request.getRequired("topic");
+        int queueId = request.getInt("queueId");
+        long offset = exchange.messaging()
+                .validOffset(
                         exchange.connection(),
                         exchange.shard(),
-                        request.getRequired("consumerGroup"),
-                        request.getRequired("topic"),
-                        request.getInt("queueId"),
+                        topic,
+                        queueId,
                         request.getLong("commitOffset"),
-                        exchange.thenSucceed());
+                        request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH));
+        exchange.messaging()
+                .commit(exchange.connection(), exchange.shard(), group, topic, queueId, offset, exchange.thenSucceed());
     }
 
     /**
@@ -80,7 +85,17 @@ public final class OffsetRequests {
 
     /** Returns the offset that the queue's next message will get. */
     public static void maxOffset(Exchange exchange, RemotingFrame request) {
-        exchange.succeed("offset", offset(exchange, request, exchange.messaging()::endOffset));
+        if (request.getBoolean(EpochHistory.FIELD, false)) {
+            EpochHistory epochs = exchange.messaging()
+                    .epochs(
+                            exchange.connection(),
+                            exchange.shard(),
+                            request.getRequired("topic"),
+                            request.getInt("queueId"));
+            exchange.succeed(EpochHistory.FIELD, epochs.current());
+        } else {
+            exchange.succeed("offset", offset(exchange, request, exchange.messaging()::endOffset));
+        }
     }
 
     private interface QueueOffset {

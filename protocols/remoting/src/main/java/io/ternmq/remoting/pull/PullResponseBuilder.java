@@ -2,6 +2,7 @@ package io.ternmq.remoting.pull;
 
 import io.netty.buffer.Unpooled;
 import io.ternmq.protocol.message.RecordBatchWriter;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.remoting.PullRedirect;
@@ -77,6 +78,9 @@ final class PullResponseBuilder
                 .field(PullRedirect.ADDRESS, nextAddress)
                 .field(PullRedirect.LOCATED_FROM, locations == null ? null : Long.toString(offset))
                 .field(OffsetReadResult.QUEUE_NO_FIELD, isOwnClient ? Integer.toString(end.queueNo()) : null)
+                .field(
+                        EpochHistory.FIELD,
+                        isOwnClient ? Integer.toString(end.epochs().current()) : null)
                 .field("nextBeginOffset", end.nextOffset())
                 .field("minOffset", end.minOffset())
                 .field("maxOffset", end.maxOffset());

@@ -5,6 +5,7 @@ import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.PullRequest;
@@ -28,6 +29,7 @@ public final class RemotingPullHandler implements RemotingHandler {
     public void handle(Exchange exchange, RemotingFrame request) {
         PullRequest pull = PullRequest.read(request, names);
         boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
+        int epoch = isOwnClient ? request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH) : EpochHistory.NO_EPOCH;
         String zone = request.get(PullRedirect.ZONE);
         subscriptions.find(
                 exchange,
@@ -36,7 +38,7 @@ public final class RemotingPullHandler implements RemotingHandler {
                         .read(
                                 exchange.connection(),
                                 exchange.shard(),
-                                toRead(pull, subscription),
+                                toRead(pull, subscription).epoch(epoch),
                                 new PullResponseBuilder(exchange, pull.queueOffset(), isOwnClient, zone)));
     }
 

@@ -11,6 +11,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.shard.OfflineSettings;
+import io.ternmq.shard.PartitionEpochs;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
@@ -113,6 +114,7 @@ public record NodeRescue(
     private static void beginNextTimeline(ShardLog log) {
         if (log.log().readOnlyReason() == null) {
             BackupHistory.beginNextTimeline(log);
+            PartitionEpochs.markTruncated(log, false);
         }
     }
 
