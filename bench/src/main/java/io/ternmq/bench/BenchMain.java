@@ -4,6 +4,7 @@ import io.ternmq.bench.compare.AccessBench;
 import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
+import io.ternmq.bench.compare.CompactionBench;
 import io.ternmq.bench.compare.ComparisonBench;
 import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.HttpBench;
@@ -40,7 +41,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -79,6 +80,7 @@ public final class BenchMain {
             case "kafka" -> new KafkaBench(options, System.out).run();
             case "kafka-tools" -> new KafkaToolsBench(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();
+            case "compaction" -> new CompactionBench(options, System.out).run();
             case "ordered" -> new OrderedBench(options, System.out).run();
             case "ordered-load" -> new OrderedLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();

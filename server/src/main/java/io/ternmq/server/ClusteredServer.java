@@ -2,11 +2,13 @@ package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.log.DataFormat;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.registry.RegistryRegistration;
@@ -174,6 +176,7 @@ public final class ClusteredServer implements AutoCloseable {
                     server.runtime,
                     config.cluster().own().port(),
                     server.shards.stream().map(NodeShard::log).toList());
+            server.runtime.services().listeners().setReplicas(server::replicas);
             server.kafka = KafkaListener.open(server.runtime, config.cluster().own(), http::isOpen);
             server.addition.start();
             http.markShardsStarted();
@@ -294,6 +297,18 @@ public final class ClusteredServer implements AutoCloseable {
 
     NodeShard shard(int number) {
         return shards.get(number);
+    }
+
+    private ListenerDirectory.ShardReplicas replicas(int number) {
+        ClusterNode node = number < shards.size() ? shard(number).node() : null;
+        return new ListenerDirectory.ShardReplicas(
+                number,
+                brokerIds(node == null ? List.of() : node.members()),
+                brokerIds(node == null ? List.of() : node.inSyncMembers()));
+    }
+
+    private static List<Integer> brokerIds(List<NodeAddress> nodes) {
+        return nodes.stream().map(KafkaListener::brokerId).sorted().toList();
     }
 
     /** Returns the Kafka port, or 0 if Kafka is disabled or its optional port is in use. */

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,7 +51,10 @@ final class DefinitionCopy {
     }
 
     static boolean isCompacted(TopicAdmin.Change settings) {
-        return "COMPACTION".equalsIgnoreCase(attributes(settings.attributes()).get("cleanup.policy"));
+        return attributes(settings.attributes())
+                .getOrDefault("cleanup.policy", "")
+                .toLowerCase(Locale.ROOT)
+                .contains("compact");
     }
 
     /**
@@ -118,15 +122,34 @@ final class DefinitionCopy {
 
     void set(String topic, TopicAdmin.Change settings) {
         List<TopicAdmin.Change> changes = new ArrayList<>();
-        attributes(settings.attributes())
-                .forEach((name, value) ->
-                        changes.add(new TopicAdmin.Change(null, null, null, null, null, Map.of(name, value))));
+        Map<String, String> attributes = attributes(settings.attributes());
+        if (!attributes.isEmpty() && !trySetTogether(topic, attributes)) {
+            // The retention is copied under its own names, and only if it has an effect.
+            new TreeMap<>(attributes).forEach((name, value) -> {
+                if (!name.equals("retention.ms") && !name.equals("retention.bytes")) {
+                    changes.add(new TopicAdmin.Change(null, null, null, null, null, Map.of(name, value)));
+                }
+            });
+        }
         if (Boolean.FALSE.equals(settings.writable())) {
             changes.add(new TopicAdmin.Change(null, null, null, null, false, null));
         } else if (unsets.containsKey(topic) && unsets.get(topic).writable() != null) {
             changes.add(new TopicAdmin.Change(null, null, null, null, true, null));
         }
         changes.forEach(change -> attempt("topic", topic, () -> put(topic, change)));
+    }
+
+    /** One setting alone could delete what another keeps, such as a retention time without the policy compact. */
+    private boolean trySetTogether(String topic, Map<String, String> attributes) {
+        try {
+            put(topic, new TopicAdmin.Change(null, null, null, null, null, attributes));
+            return true;
+        } catch (AdminException rejected) {
+            if (rejected.kind() != AdminException.Kind.INVALID) {
+                throw rejected;
+            }
+            return false;
+        }
     }
 
     /** A topic that a producer has created again has the defaults, such as a shorter retention. */

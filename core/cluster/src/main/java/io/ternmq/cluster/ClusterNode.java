@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -342,6 +343,17 @@ public final class ClusterNode implements AutoCloseable {
         } catch (IOException | IllegalStateException e) {
             return 0;
         }
+    }
+
+    /** Returns the {@link #members} that keep up with this node, including itself; empty unless it is the leader. */
+    public List<NodeAddress> inSyncMembers() {
+        Stream<NodeAddress> followers =
+                followers().stream().filter(FollowerView::isInSync).map(FollowerView::address);
+        return replica.isLeading()
+                ? Stream.concat(Stream.of(settings.own()), followers)
+                        .map(settings.shard()::baseAddress)
+                        .toList()
+                : List.of();
     }
 
     /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */

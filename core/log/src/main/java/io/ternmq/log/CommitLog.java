@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.index.Removal;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.Closeable;
@@ -10,6 +11,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -90,6 +93,9 @@ public final class CommitLog implements AutoCloseable {
     private final CommandOffsets offsets = new CommandOffsets();
     /** Checkpointing and compaction take turns to write. True while it is the checkpoint's turn. */
     private boolean checkpointsTurn;
+
+    /** The removals of the current command, by position. */
+    private final Map<Long, Removal> removals = new TreeMap<>();
 
     private boolean isCheckpointRequested;
     private int spillBytes = SPILL_BYTES;
@@ -311,9 +317,14 @@ public final class CommitLog implements AutoCloseable {
     /**
      * Returns whether compaction may now move a message, that is, copy it to the end of the log. Returns false while
      * too many copies are waiting for fsync. Also returns false while a checkpoint is waiting to continue, because a
-     * checkpoint can proceed only when no move is pending.
+     * checkpoint can proceed only when no move is pending, and while a removal is pending, which a move would undo.
      */
     public boolean acceptsMoves() {
+        return acceptsRemovals() && !indexes.queues().hasPendingRemovals();
+    }
+
+    /** Like {@link #acceptsMoves}, for {@link #appendRemoval}. */
+    public boolean acceptsRemovals() {
         return indexes.queues().pendingMoveCount() < MOVES_MAX
                 && !(checkpointsTurn && checkpointProducer.hasSlicesLeft());
     }
@@ -342,6 +353,19 @@ public final class CommitLog implements AutoCloseable {
         long position = entries.appendMoved(src, index, length);
         entries.addMessageRow(RecordKind.MOVED, queueNo, offset, tagHash, keyHashes, keyHashes.length);
         return position;
+    }
+
+    /**
+     * Removes committed messages from their queue. Like a move, that takes effect after the record has been fsynced.
+     *
+     * @return the size of the record's payload in bytes
+     */
+    public int appendRemoval(Removal removal) {
+        byte[] payload = removal.encode();
+        checkLimits(limits.controlProblem(payload.length), CommandLimits.controlBytes(payload.length));
+        checkpointsTurn = true;
+        removals.put(entries.appendControl(RecordKind.REMOVED, new UnsafeBuffer(payload), 0, payload.length), removal);
+        return payload.length;
     }
 
     private boolean settleMoves() {
@@ -374,6 +398,7 @@ public final class CommitLog implements AutoCloseable {
     /** Rolls back everything appended since {@link #beginCommand}. */
     public void dropCommand() {
         entries.dropCommand();
+        removals.clear();
         offsets.clear();
     }
 
@@ -385,6 +410,10 @@ public final class CommitLog implements AutoCloseable {
             throw logFailureLatch.fail("write of an index", e);
         }
         offsets.clear();
+        if (!removals.isEmpty()) {
+            removals.forEach((position, removal) -> indexes.queues().remove(removal, position));
+            removals.clear();
+        }
         if (entries.entryBytes() >= settings.entryBytes()) {
             entries.closeEntry();
         }

@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.message.MessageRecord;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
@@ -207,5 +208,11 @@ final class EntryView {
         }
         int length = expander.hasBase() ? expander.expand() : -1;
         return length < 0 ? null : message.wrap(expander.expanded(), 0, length);
+    }
+
+    /** Decodes the current row's record, whose kind must be {@link RecordKind#REMOVED}. */
+    Removal removal() {
+        return Removal.decode(
+                buffer(), recordIndex() + ControlRecordLayout.PAYLOAD, recordBytes() - ControlRecordLayout.PAYLOAD);
     }
 }

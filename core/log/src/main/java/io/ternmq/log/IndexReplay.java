@@ -50,6 +50,10 @@ final class IndexReplay {
         }
     }
 
+    void removal(EntryView entry) {
+        indexes.queues().removeReplayed(entry.removal());
+    }
+
     private void put(EntryView entry, boolean valid) {
         long position = entry.recordPosition();
         for (int i = 0; i < entry.row().destinationCount(); i++) {
@@ -114,6 +118,8 @@ final class IndexReplay {
             while (entry.nextRow()) {
                 if (RecordKind.isMessage(entry.kind())) {
                     message(entry, true); // records are verified when they are read
+                } else if (entry.kind() == RecordKind.REMOVED && entry.isRecordValid()) {
+                    removal(entry);
                 }
             }
             progress.at(position);

@@ -95,6 +95,11 @@ public final class LogReader {
         return ReadResult.End.LIMIT;
     }
 
+    /** Reads the first valid message from an offset on, however many holes precede it. The sink must accept it. */
+    public ReadResult readNext(int queueNo, long fromOffset, RecordSink sink, ReadScratch scratch) {
+        return read(queueNo, fromOffset, new ReadLimits(1, 1, Integer.MAX_VALUE), TagFilter.ALL, sink, scratch);
+    }
+
     /**
      * Reads exactly the message at an offset.
      *
@@ -251,6 +256,13 @@ public final class LogReader {
      * any position.
      */
     public ReadStatus tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
+        RecordSink unlessRemoved = (buffer, index, length, offset) ->
+                !isRemoved(scratch.entry()) && sink.accept(buffer, index, length, offset);
+        return tryReadEvenIfRemoved(position, unlessRemoved, scratch);
+    }
+
+    /** Like {@link #tryReadAt(long, RecordSink, ReadScratch)}, and also finds a message that compaction has removed. */
+    public ReadStatus tryReadEvenIfRemoved(long position, RecordSink sink, ReadScratch scratch) {
         MutableLong damagedPosition = new MutableLong(position);
         SegmentRead read = segment -> readAt(segment, position, sink, scratch, damagedPosition);
         ReadStatus status = readWithRetry(position, scratch, read);
@@ -348,7 +360,7 @@ public final class LogReader {
 
     private void deliverIdRange(EntryView entry, RecordSink sink) {
         do {
-            if (entry.kind() != RecordKind.MESSAGE || isDeleted(entry)) {
+            if (entry.kind() != RecordKind.MESSAGE || isDeleted(entry) || isRemoved(entry)) {
                 continue;
             }
             if (!entry.isRecordValid() || entry.message() == null) {
@@ -438,6 +450,12 @@ public final class LogReader {
             }
         }
         return ReadStatus.DAMAGED;
+    }
+
+    private boolean isRemoved(EntryView entry) {
+        return entry.row().destinationCount() > 0
+                && indexes.queues()
+                        .isRemoved(entry.row().queueNo(0), entry.row().queueOffset(0));
     }
 
     private boolean isDeleted(EntryView entry) {

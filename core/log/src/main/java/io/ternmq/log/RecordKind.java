@@ -1,5 +1,7 @@
 package io.ternmq.log;
 
+import io.ternmq.log.index.Removal;
+
 /** The record kinds. Kinds 1 to 127 are control records defined by the log's owner. */
 final class RecordKind {
     static final int MESSAGE = 0;
@@ -16,6 +18,9 @@ final class RecordKind {
      * offset, and a new position.
      */
     static final int MOVED = 129;
+
+    /** Compaction has removed messages. The log applies this itself, because a rebuild of the index needs it. */
+    static final int REMOVED = Removal.KIND;
 
     private RecordKind() {}
 

@@ -67,6 +67,8 @@ final class Replay {
     private void control(EntryView entry) {
         if (entry.kind() == RecordKind.CORRUPTION_ACCEPTED) {
             readOnlyReason = null;
+        } else if (entry.kind() == RecordKind.REMOVED) {
+            indexes.removal(entry);
         } else if (entry.kind() > RecordKind.OWNER_MAX) {
             throw new UnknownRecordKindException(entry.kind());
         } else {

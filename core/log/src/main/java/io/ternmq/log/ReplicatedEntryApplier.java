@@ -154,6 +154,8 @@ final class ReplicatedEntryApplier {
             if (RecordKind.isMessage(view.kind())) {
                 indexes.add(view.row(), view.timeMs(), true);
                 notifyMessage(view, state);
+            } else if (view.kind() == RecordKind.REMOVED) {
+                indexes.queues().remove(view.removal(), view.recordPosition());
             } else if (view.kind() <= RecordKind.OWNER_MAX) {
                 int payload = view.recordIndex() + ControlRecordLayout.PAYLOAD;
                 int payloadBytes = view.recordBytes() - ControlRecordLayout.PAYLOAD;

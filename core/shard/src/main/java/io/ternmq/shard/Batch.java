@@ -4,6 +4,7 @@ import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommandTooLargeException;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogFailedException;
+import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
@@ -369,7 +370,7 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public void append(EncodedMessage message, int queueNo) {
         long offset = log.nextOffset(queueNo);
-        long[] keys = state.topics().isCompacted(queueNo) ? message.keyHashesIn(queueNo) : message.keyHashes();
+        long[] keys = state.isCompactedOnTrim(queueNo) ? message.keyHashesIn(queueNo) : message.keyHashes();
         long rangeHash = keys.length == 1 ? message.idRangeHash() : 0;
         int keyCount = rangeHash != 0 && rangeHash == idRangeHash ? 0 : keys.length;
         idRangeHash = rangeHash;
@@ -400,6 +401,16 @@ final class Batch implements Decision, StagedChanges.Target {
                 message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), message.keyHashes());
         message.appended(message.queueOffset(), position);
         bytes += message.length();
+    }
+
+    @Override
+    public void remove(Removal removal) {
+        bytes += log.appendRemoval(removal);
+    }
+
+    @Override
+    public long defaultRetentionMs() {
+        return log.retention().ageMs();
     }
 
     @Override

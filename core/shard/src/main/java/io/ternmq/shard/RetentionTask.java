@@ -6,6 +6,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.compaction.LogCleaner;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
@@ -58,6 +59,7 @@ final class RetentionTask {
     private final ExpiredCounts expired;
     private final Expiry expiry;
     private final LogPace pace;
+    private final LogCleaner cleaner;
     private boolean isPerTopic;
     private long plannedVersion;
     private LogSettings.RetentionPolicy plannedPolicy;
@@ -96,7 +98,9 @@ final class RetentionTask {
         this.expired = new ExpiredCounts(log.queues());
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired);
         this.pace = new LogPace(log, state, settings, expiry, compaction, delayed, timed);
+        this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, expiry::recount);
         log.addBackgroundWork(expiry::survey);
+        log.addBackgroundWork(cleaner::work);
         this.plannedPolicy = log.retention();
         this.nextMs = nowMs + INTERVAL_MS;
     }
@@ -106,6 +110,7 @@ final class RetentionTask {
         // As a follower, this node may have deleted old segments before it fsynced the messages copied out of them.
         log.settleMovesNow();
         expiry.repair(executor);
+        cleaner.deleteStaleCheckpoints(executor);
     }
 
     /** Thread-safe. */
@@ -125,17 +130,18 @@ final class RetentionTask {
 
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
-        return Math.min(nextMs, expiry.nextMs());
+        return Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs());
     }
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
-        if (nowMs < nextMs && !expiry.isDue(nowMs)) {
+        if (nowMs < nextMs && nowMs < cleaner.nextMs() && !expiry.isDue(nowMs)) {
             return 0;
         }
         if (target == NONE && RetentionHold.isActive(state, log, nowMs)) {
             nextMs = nowMs + INTERVAL_MS;
             expiry.postpone(nextMs);
+            cleaner.postpone(nextMs);
             return 0;
         }
         commandCount = 0;
@@ -150,7 +156,13 @@ final class RetentionTask {
         if (target == NONE && (isSurveyed || nowMs >= nextMs)) {
             choose(nowMs, counting);
         }
-        return target != NONE && nowMs >= nextMs ? advance(nowMs, counting) + commandCount : commandCount;
+        int stepCount = target != NONE && nowMs >= nextMs ? advance(nowMs, counting) : 0;
+        if (!expiry.isSurveying()) {
+            cleaner.decide(nowMs, counting);
+        } else {
+            cleaner.postpone(expiry.nextMs());
+        }
+        return stepCount + commandCount;
     }
 
     /**

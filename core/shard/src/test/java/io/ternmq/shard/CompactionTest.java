@@ -8,6 +8,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Compaction when segments are deleted, as before an upgrade is finalized and for internal topics. */
 class CompactionTest {
     private static final String TOPIC = "prices";
     private static final String DELETED = "";
@@ -41,7 +43,7 @@ class CompactionTest {
 
     @BeforeEach
     void openShard() {
-        shard = new ShardFixture(() -> DiskDirectory.open(folder), SHORT_LIVED);
+        shard = new ShardFixture(() -> DiskDirectory.open(folder), SHORT_LIVED, FeatureLevel.V0_1);
         shard.topic(TOPIC, 1, "COMPACTION");
         shard.topic("filler", 1);
     }

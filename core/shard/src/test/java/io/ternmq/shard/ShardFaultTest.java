@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -119,6 +121,18 @@ class ShardFaultTest {
         }));
         assertThat(moved.get()).as("messages that were moved").isPositive();
         assertThat(gone.get()).as("messages that were compacted away").isPositive();
+    }
+
+    @Test
+    void replicasCompactAlikeAndNeverTooEarlyDespiteCrashes() {
+        seeds().filter(seed -> seed % 4 == 0 || Long.getLong("ternmq.seed") != null)
+                .forEach(seed -> simulate(seed, () -> {
+                    try {
+                        new CleanerSimulation(seed).run();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }));
     }
 
     private static LongStream seeds() {

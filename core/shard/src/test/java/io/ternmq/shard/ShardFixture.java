@@ -22,6 +22,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.TagHash;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -74,6 +75,7 @@ final class ShardFixture implements AutoCloseable {
 
     private final Folder directory;
     private final LogSettings settings;
+    private final FeatureLevel initialLevel;
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
     final List<HalfMessage> questions = new ArrayList<>();
@@ -92,6 +94,11 @@ final class ShardFixture implements AutoCloseable {
 
     /** @param logSettings the log's sizes and limits; the log gets no background thread */
     ShardFixture(Folder directory, LogSettings logSettings) {
+        this(directory, logSettings, FeatureLevel.NEWEST);
+    }
+
+    ShardFixture(Folder directory, LogSettings logSettings, FeatureLevel initialLevel) {
+        this.initialLevel = initialLevel;
         this.directory = directory;
         this.settings = logSettings.withoutBackgroundThread(77);
         shard = open();
@@ -168,8 +175,10 @@ final class ShardFixture implements AutoCloseable {
     }
 
     private Shard open() {
-        ShardSettings shardSettings =
-                ShardSettings.of(settings, flush).withTransactions(transactions).withOpenMessagesMax(openMessagesMax);
+        ShardSettings shardSettings = ShardSettings.of(settings, flush)
+                .withTransactions(transactions)
+                .withOpenMessagesMax(openMessagesMax)
+                .withInitialLevel(initialLevel);
         try {
             Events listener = new Events();
             ShardLog log = ShardLog.open(shardSettings, directory.open(), clock, listener, recentSends);

@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.LogDump;
+import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.record.ControlRecord;
@@ -110,7 +111,9 @@ final class LogDumpPrinter implements LogDump.Visitor {
 
     private static String change(int kind, DirectBuffer buffer, int index, int length) {
         try {
-            return ControlRecord.decode(kind, buffer, index, length).toString();
+            return kind == Removal.KIND
+                    ? Removal.decode(buffer, index, length).toString()
+                    : ControlRecord.decode(kind, buffer, index, length).toString();
         } catch (IllegalArgumentException unknown) {
             return "of a kind that this version does not read";
         }

@@ -48,7 +48,7 @@ public final class KafkaListener implements AutoCloseable {
     }
 
     /** Uses 30 bits, because Java's client numbers its connections to coordinators down from the greatest integer. */
-    private static int brokerId(NodeAddress address) {
+    public static int brokerId(NodeAddress address) {
         return (int) (UUID.nameUUIDFromBytes(address.toString().getBytes(StandardCharsets.UTF_8))
                         .getMostSignificantBits()
                 >>> 34);

@@ -106,7 +106,7 @@ public final class NodeServices implements AutoCloseable {
         return messaging;
     }
 
-    ListenerDirectory listeners() {
+    public ListenerDirectory listeners() {
         return listeners;
     }
 

@@ -10,6 +10,7 @@ import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.TagHash;
 import java.util.function.Predicate;
@@ -28,6 +29,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     private static final int PEEKED_BYTES_MAX = 16 * 1024;
 
     private final LogReader reader;
+    private final QueueIndex queues;
     private final ReadScratch scratch;
     private final @Nullable String label;
     private final int queueNo;
@@ -63,6 +65,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
 
     PartitionScan(ShardAccess shard, int queueNo, ScanCursor.Window window, MessageQuery query, Budget budget) {
         this.reader = shard.reader();
+        this.queues = shard.shard().queues();
         this.scratch = shard.scratch();
         this.label = shard.label();
         this.queueNo = queueNo;
@@ -141,8 +144,8 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         ReadResult result =
                 reader.read(queueNo, at, new ReadLimits(count, STEP_BYTES, count), tags, this::examine, scratch);
         boolean isStuck = result.end() == ReadResult.End.BEFORE_MIN || result.nextOffset() <= at;
-        budget.spend(Math.max(1, result.nextOffset() - at), found == null ? result.bytes() : 0);
-        at = isStuck ? at + 1 : result.nextOffset();
+        budget.spend(Math.max(1, Math.min(count, result.nextOffset() - at)), found == null ? result.bytes() : 0);
+        at = isStuck ? at + 1 : Math.min(end, result.nextOffset());
     }
 
     /** Examines one record. Returns false, which stops the read, if an earlier record has already matched. */
@@ -157,6 +160,14 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     }
 
     private void stepBack() {
+        long from = at;
+        while (at > begin && from - at < STEP_COUNT && queues.isRemoved(queueNo, at - 1)) {
+            at--;
+        }
+        if (at < from) {
+            budget.spend(1, 0);
+            return;
+        }
         at--;
         ReadResult result = reader.read(
                 queueNo,

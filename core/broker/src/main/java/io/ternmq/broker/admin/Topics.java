@@ -10,12 +10,13 @@ import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardStats;
-import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -266,12 +267,14 @@ public final class Topics implements TopicAdmin {
         TopicConfig base = existing == null ? TopicConfig.of(name, PARTITIONS_DEFAULT) : existing;
         Map<String, String> attributes = new TreeMap<>(base.attributes());
         if (change.attributes() != null) {
+            RetentionAliases.clearChanged(attributes, change.attributes()::containsKey);
             change.attributes().forEach((key, value) -> put(attributes, key, value));
         }
         if (change.type() != null) {
             put(attributes, MessageType.ATTRIBUTE, type(change.type()));
         }
-        if (change.compacted() != null) {
+        if (change.compacted() != null
+                && change.compacted() != CleanupPolicy.of(attributes).compacts()) {
             put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
         }
         if (change.partitions() != null && (change.partitions() < 1 || change.partitions() > TopicConfig.QUEUES_MAX)) {

@@ -214,7 +214,7 @@ public final class ProduceService {
     private void sendOne(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
         RecordWriter writer = writers.get();
         long nowMs = shard.timeMs();
-        SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
+        SentProperties properties = writer.next(produceRequest, topic, nowMs);
         check(produceRequest, topic, properties);
         Request request = new Request(
                 client,
@@ -282,7 +282,7 @@ public final class ProduceService {
         int end = 0;
         writer.begin(produceRequest, topic.name());
         for (int i = 0; i < count; i++) {
-            writer.load(produceRequest);
+            writer.load(produceRequest, topic.sendRules(), nowMs);
             int length = writer.measureSimilar();
             boolean isSimilar = length > 0;
             TimerKey timer = null;

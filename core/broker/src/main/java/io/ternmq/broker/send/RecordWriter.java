@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
@@ -8,10 +9,12 @@ import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordTemplate;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.message.UniqueKeys;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.delay.DelayRule;
@@ -56,9 +59,9 @@ final class RecordWriter {
      * @param sentTo the target topic
      * @return the parsed properties, valid until the next call
      */
-    SentProperties next(ProduceRequest produceRequest, String sentTo, long nowMs) {
-        begin(produceRequest, sentTo);
-        load(produceRequest);
+    SentProperties next(ProduceRequest produceRequest, Topic sentTo, long nowMs) {
+        begin(produceRequest, sentTo.name());
+        load(produceRequest, sentTo.sendRules(), nowMs);
         return parse(nowMs);
     }
 
@@ -72,9 +75,30 @@ final class RecordWriter {
     }
 
     /** Loads the request's next message. Either {@link #parse} or a successful {@link #measureSimilar} must follow. */
-    void load(ProduceRequest produceRequest) {
+    void load(ProduceRequest produceRequest, SendRules rules, long nowMs) {
         fields.clear();
         produceRequest.next(fields);
+        apply(rules, produceRequest.isAppend(), nowMs);
+    }
+
+    /**
+     * Applies the topic's rules to the loaded message. The size of an append was checked before it was decoded.
+     *
+     * @throws RejectedException if the topic does not accept the message
+     */
+    private void apply(SendRules rules, boolean isAppend, long nowMs) {
+        String problem = isAppend
+                ? null
+                : rules.sizeProblem(
+                        (long) fields.bodyLength() + fields.propertiesBytes().capacity());
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, problem);
+        }
+        problem = rules.timestampProblem(fields.bornTimestamp(), nowMs);
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.BAD_MESSAGE, problem);
+        }
+        fields.sysFlag((fields.sysFlag() & ~SysFlag.APPEND_TIME) | (rules.usesAppendTime() ? SysFlag.APPEND_TIME : 0));
     }
 
     /**

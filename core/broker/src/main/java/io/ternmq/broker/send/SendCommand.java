@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
@@ -210,5 +211,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
             return timer;
         }
         return first.dueMs() == 0 ? null : new TimerKey(timer.topic(), timer.uniqueKey(), first.dueMs());
+    }
+
+    @Override
+    public long appendTimeMs() {
+        return request().topic().sendRules().usesAppendTime() && storeTimeMs() > 0 ? storeTimeMs() : Appended.NO_TIME;
     }
 }

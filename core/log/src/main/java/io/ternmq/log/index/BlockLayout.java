@@ -13,11 +13,14 @@ package io.ternmq.log.index;
  * </pre>
  * The size is an {@link IndexedSize}.
  * An entry of size 0 is a hole; its position is between those of its neighbours. In a queue with moved messages,
- * positions are unordered and a hole's position is 0.
+ * positions are unordered and a hole's position is 0. A message that compaction has removed leaves a hole that keeps
+ * its position, and has {@link #REMOVED} as its CRC.
  */
 final class BlockLayout {
     static final int MAGIC = 0x54584249;
     static final short FORMAT = 2;
+
+    static final int REMOVED = -1;
 
     static final int FILE_MAGIC = 0;
     static final int FILE_FORMAT = 4;

@@ -213,6 +213,27 @@ final class Blocks implements AutoCloseable {
         }
     }
 
+    /** Turns an entry into the hole of a removed message. Writer thread only. */
+    void putRemoved(int handle, int slot) {
+        putEntry(handle, slot, position(handle, slot), 0, BlockLayout.REMOVED, 0);
+    }
+
+    /** Returns the number of consecutive removed messages from the slot on. */
+    int removedCount(int handle, int slot, int countMax) {
+        SizedBlocks blocks = sizes[handle & SIZE_MASK];
+        int number = numberOf(handle);
+        UnsafeBuffer buffer = blocks.bufferOf(number);
+        int at = entryIndex(blocks.indexOf(number), slot);
+        int count = 0;
+        while (count < countMax
+                && buffer.getInt(at + BlockLayout.SIZE, ByteOrder.BIG_ENDIAN) == 0
+                && buffer.getInt(at + BlockLayout.CRC, ByteOrder.BIG_ENDIAN) == BlockLayout.REMOVED) {
+            count++;
+            at += BlockLayout.ENTRY_BYTES;
+        }
+        return count;
+    }
+
     private static int entryIndex(int blockIndex, int slot) {
         return blockIndex + BlockLayout.BLOCK_HEADER_BYTES + slot * BlockLayout.ENTRY_BYTES;
     }

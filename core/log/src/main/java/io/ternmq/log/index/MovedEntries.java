@@ -3,11 +3,12 @@ package io.ternmq.log.index;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Queue;
 
 /**
- * Updates index entries in place when compaction moves their messages, that is, copies them to the end of the log.
- * Shard thread only.
+ * Updates index entries in place when compaction moves their messages, that is, copies them to the end of the log,
+ * or removes them. Shard thread only.
  *
  * <p>An overwrite cannot be undone, and the index files may reach the disk before the log does. After a power failure,
  * an entry that was updated immediately could therefore point past the log end. So the update waits until the copy is
@@ -19,18 +20,38 @@ import java.util.Queue;
 final class MovedEntries {
     private final Blocks blocks;
     private final BlockAllocator allocator;
-    private final Queue<Move> pending = new ArrayDeque<>();
+    private final Queue<Update> pending = new ArrayDeque<>();
+    private int pendingRemovalCount;
 
-    record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) {}
+    /** The effect of the record at a position. */
+    sealed interface Update {
+        int queueNo();
+
+        long position();
+    }
+
+    record Remove(Removal removal, long position) implements Update {
+        @Override
+        public int queueNo() {
+            return removal.queueNo();
+        }
+    }
+
+    record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) implements Update {}
 
     MovedEntries(Blocks blocks, BlockAllocator allocator) {
         this.blocks = blocks;
         this.allocator = allocator;
     }
 
-    /** Queues the index update for a relocated message whose new copy is not durable yet. */
-    void enqueue(Move move) {
-        pending.add(move);
+    /** Queues the update of a record that is not durable yet. */
+    void enqueue(Update update) {
+        pending.add(update);
+        pendingRemovalCount += update instanceof Remove ? 1 : 0;
+    }
+
+    boolean hasPendingRemovals() {
+        return pendingRemovalCount > 0;
     }
 
     int pendingCount() {
@@ -39,16 +60,42 @@ final class MovedEntries {
 
     /** Discards the pending moves of a deleted queue. */
     void drop(int queueNo) {
-        pending.removeIf(move -> move.queueNo() == queueNo);
+        if (pending.removeIf(update -> update.queueNo() == queueNo)) {
+            pendingRemovalCount =
+                    (int) pending.stream().filter(Remove.class::isInstance).count();
+        }
     }
 
     /** Applies the pending moves before the position, which must be fsynced and committed. */
     void applyPending(QueueRows rows, long safePosition) {
-        Move next = pending.peek();
+        Update next = pending.peek();
         while (next != null && next.position() < safePosition) {
-            put(rows.chunkToWrite(next.queueNo()), next);
+            if (next instanceof Move move) {
+                put(rows.chunkToWrite(move.queueNo()), move);
+            } else if (next instanceof Remove remove) {
+                remove(rows, remove.removal());
+                pendingRemovalCount--;
+            }
             pending.remove();
             next = pending.peek();
+        }
+    }
+
+    /** Skips the offsets whose entries were deleted with their segments. */
+    void remove(QueueRows rows, Removal removal) {
+        RowChunk chunk = rows.chunkOf(removal.queueNo());
+        int row = removal.queueNo() & RowChunk.ROW_MASK;
+        BitSet offsets = removal.offsets();
+        for (int i = offsets.nextSetBit(0); chunk != null && i >= 0; i = offsets.nextSetBit(i + 1)) {
+            long offset = removal.firstOffset() + i;
+            long ordinal = BlockOrdinals.ordinalOf(offset);
+            int block =
+                    offset >= chunk.minHint(row) && offset < chunk.end(row) ? chunk.block(row, ordinal) : Blocks.NONE;
+            if (block != Blocks.NONE) {
+                chunk.beginChange(row);
+                blocks.putRemoved(block, (int) (offset - BlockOrdinals.firstOffset(ordinal)));
+                chunk.endChange(row);
+            }
         }
     }
 

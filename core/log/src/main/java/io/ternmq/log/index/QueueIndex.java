@@ -229,7 +229,27 @@ public final class QueueIndex implements AutoCloseable {
         return moved.pendingCount();
     }
 
-    /** Returns the number of moves waiting for {@link #applyMoves}. Shard thread only. */
+    /** Records a removal, which {@link #applyMoves} applies once its record is durable. Shard thread only. */
+    public void remove(Removal removal, long position) {
+        moved.enqueue(new MovedEntries.Remove(removal, position));
+    }
+
+    /** Applies a replayed removal. Applying it twice does no harm, because a removed message is never moved. */
+    public void removeReplayed(Removal removal) {
+        moved.remove(rows, removal);
+    }
+
+    /** Returns whether a removal waits for {@link #applyMoves}. Shard thread only. */
+    public boolean hasPendingRemovals() {
+        return moved.hasPendingRemovals();
+    }
+
+    /** Returns whether compaction has removed a message that is still in the log. Thread-safe. */
+    public boolean isRemoved(int queueNo, long offset) {
+        return views.isRemoved(queueNo, offset);
+    }
+
+    /** Returns the number of moves and removals waiting for {@link #applyMoves}. Shard thread only. */
     public int pendingMoveCount() {
         return moved.pendingCount();
     }
@@ -314,7 +334,10 @@ public final class QueueIndex implements AutoCloseable {
 
     /** Copies the index entry at exactly this offset, and returns whether a message exists there. */
     public boolean copyOne(int queueNo, long offset, IndexEntries into) {
-        return copy(queueNo, offset, 1, into) == 1 && into.firstOffset() == offset && !into.isHole(0);
+        return !isRemoved(queueNo, offset)
+                && copy(queueNo, offset, 1, into) == 1
+                && into.firstOffset() == offset
+                && !into.isHole(0);
     }
 
     /**

@@ -85,7 +85,7 @@ final class QueueViews {
     private void copy(RowChunk chunk, int row, long fromOffset, int countMax, IndexEntries dst) {
         long end = chunk.end(row);
         IndexEntries.Range range = new IndexEntries.Range(bounds.startPosition(), bounds.committedPosition());
-        long offset = firstRetained(chunk, row, fromOffset, end, dst);
+        long offset = firstPresent(chunk, row, fromOffset, end, dst);
         while (offset < end && dst.count() < countMax) {
             long ordinal = BlockOrdinals.ordinalOf(offset);
             int block = chunk.block(row, ordinal);
@@ -101,6 +101,48 @@ final class QueueViews {
             }
             offset += copied;
         }
+    }
+
+    /** Like {@link #firstRetained}, and also skips about {@link #SKIPPED_MAX} removed messages at most. */
+    private long firstPresent(RowChunk chunk, int row, long fromOffset, long end, IndexEntries dst) {
+        long offset = firstRetained(chunk, row, fromOffset, end, dst);
+        while (dst.skippedCount() < SKIPPED_MAX) {
+            int removedCount = removedCount(chunk, row, offset, end);
+            if (removedCount == 0) {
+                break;
+            }
+            int skippedCount = dst.skippedCount() + removedCount;
+            offset = firstRetained(chunk, row, offset + removedCount, end, dst);
+            dst.skipped(dst.skippedCount() + skippedCount);
+        }
+        return offset;
+    }
+
+    /** Counts the consecutive removed messages from an offset on, within its block. */
+    private int removedCount(RowChunk chunk, int row, long offset, long end) {
+        if (offset >= end) {
+            return 0;
+        }
+        long ordinal = BlockOrdinals.ordinalOf(offset);
+        int block = chunk.block(row, ordinal);
+        int countMax = (int) (Math.min(end, BlockOrdinals.firstOffset(ordinal + 1)) - offset);
+        return block == Blocks.NONE
+                ? 0
+                : blocks.removedCount(block, (int) (offset - BlockOrdinals.firstOffset(ordinal)), countMax);
+    }
+
+    boolean isRemoved(int queueNo, long offset) {
+        RowChunk chunk = rows.chunkOf(queueNo);
+        int row = queueNo & RowChunk.ROW_MASK;
+        while (chunk != null) {
+            int version = chunk.stableVersion(row);
+            boolean isRemoved = offset >= chunk.minHint(row)
+                    && removedCount(chunk, row, offset, Math.min(offset + 1, chunk.end(row))) > 0;
+            if (chunk.validate(row, version)) {
+                return isRemoved;
+            }
+        }
+        return false;
     }
 
     /**

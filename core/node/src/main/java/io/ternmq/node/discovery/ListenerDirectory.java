@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,14 @@ public final class ListenerDirectory {
     private final NanoClock clock;
     private final Table known;
     private volatile @Nullable Listener own;
+    private volatile IntFunction<ShardReplicas> localView = shard -> new ShardReplicas(shard, List.of(), List.of());
+
+    /**
+     * The nodes that store a shard, by the ids of their listeners.
+     *
+     * @param inSync those that keep up with the leader
+     */
+    public record ShardReplicas(int shard, List<Integer> members, List<Integer> inSync) {}
 
     /**
      * @param id the same after a restart
@@ -51,7 +60,7 @@ public final class ListenerDirectory {
             int id, String host, int port, @Nullable String zone) {}
 
     /** @param ageMs the time since the node made the announcement */
-    record Announcement(Listener listener, List<Integer> ledShards, long ageMs) {}
+    record Announcement(Listener listener, List<Integer> ledShards, long ageMs, List<ShardReplicas> replicas) {}
 
     record Announcements(List<Announcement> all) {}
 
@@ -71,7 +80,8 @@ public final class ListenerDirectory {
         private final NanoClock clock;
         private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
 
-        private record Entry(Listener listener, List<Integer> ledShards, long announcedMs) {}
+        private record Entry(
+                Listener listener, List<Integer> ledShards, long announcedMs, List<ShardReplicas> replicas) {}
 
         Table(NanoClock clock) {
             this.clock = clock;
@@ -84,7 +94,7 @@ public final class ListenerDirectory {
         void put(Announcement next) {
             entries.merge(
                     next.listener.id,
-                    new Entry(next.listener, next.ledShards, nowMs() - next.ageMs),
+                    new Entry(next.listener, next.ledShards, nowMs() - next.ageMs, next.replicas),
                     (old, given) -> given.announcedMs >= old.announcedMs ? given : old);
         }
 
@@ -96,7 +106,8 @@ public final class ListenerDirectory {
         List<Announcement> announcements() {
             long nowMs = nowMs();
             return entries.values().stream()
-                    .map(entry -> new Announcement(entry.listener, entry.ledShards, nowMs - entry.announcedMs))
+                    .map(entry -> new Announcement(
+                            entry.listener, entry.ledShards, nowMs - entry.announcedMs, entry.replicas))
                     .sorted(Comparator.comparingLong(Announcement::ageMs))
                     .toList();
         }
@@ -108,6 +119,21 @@ public final class ListenerDirectory {
         this.clock = clock;
         this.known = new Table(clock);
         node.serve(new PerShard<>(metadata -> known), AnnounceListener.class);
+    }
+
+    /** Call in a cluster. The function must not block; it knows who is in sync only for the shards that this node leads. */
+    public void setReplicas(IntFunction<ShardReplicas> byShard) {
+        localView = byShard;
+    }
+
+    /** Returns what the shard's leader has announced, or else this node's view. Both lists are empty without a cluster. */
+    public ShardReplicas replicas(int shard) {
+        return known.announcements().stream()
+                .filter(announcement -> announcement.ageMs < LEADER_MS)
+                .flatMap(announcement -> announcement.replicas.stream())
+                .filter(replicas -> replicas.shard == shard)
+                .findFirst()
+                .orElseGet(() -> localView.apply(shard));
     }
 
     /** Announces this node's listener from now on. Call once. */
@@ -129,7 +155,11 @@ public final class ListenerDirectory {
                 .metadata()
                 .call(
                         caller,
-                        new AnnounceListener(new Announcement(listener, led, 0)),
+                        new AnnounceListener(new Announcement(
+                                listener,
+                                led,
+                                0,
+                                led.stream().map(localView::apply).toList())),
                         Callback.<Announcements>of(
                                 others -> {
                                     others.all.stream()

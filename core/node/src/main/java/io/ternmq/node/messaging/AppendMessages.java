@@ -5,16 +5,19 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.StoredMessages;
+import io.ternmq.shard.catalog.Topic;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -41,9 +44,16 @@ record AppendMessages(
     private static final int PROPERTIES_BYTES_EXPECTED = 48;
 
     /** Copies the messages only if another node leads the shard. */
-    static void call(ShardHandle shard, Caller caller, ProduceRequest request, long nowMs, Callback<Long> callback) {
+    static void call(
+            ShardHandle shard, Caller caller, ProduceRequest request, long nowMs, Callback<Appended> callback) {
         LocalShard local = shard.local();
         try {
+            Topic topic = shard.catalog().topic(request.topic());
+            SendRules rules = topic == null ? SendRules.NONE : topic.sendRules();
+            String problem = rules.sizeProblem(request.sentBytes());
+            if (problem != null) {
+                throw new RejectedException(ErrorCode.TOO_LARGE, problem);
+            }
             if (local != null) {
                 store(local, local.client(caller), request, callback);
                 return;
@@ -55,10 +65,14 @@ record AppendMessages(
             var append = new AppendMessages(
                     request.topic(), request.queueId(), request.count(), messages, request.sequence());
             BatchLink link = request.link();
-            if (link == null) {
-                var unused = shard.call(caller, append, callback);
+            Callback<Long> unstamped =
+                    callback.after(offset -> callback.onSuccess(new Appended(offset, Appended.NO_TIME)));
+            if (rules.usesAppendTime()) {
+                var unused = shard.call(caller, new AppendStampedMessages(append, link), callback);
+            } else if (link == null) {
+                var unused = shard.call(caller, append, unstamped);
             } else {
-                new AppendLinkedMessages(append, link).call(shard, caller, callback);
+                new AppendLinkedMessages(append, link).call(shard, caller, unstamped);
             }
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
@@ -98,13 +112,21 @@ record AppendMessages(
     }
 
     void execute(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Long> callback) {
+        store(shard, client, link, callback.after(appended -> callback.onSuccess(appended.baseOffset())));
+    }
+
+    void store(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Appended> callback) {
         store(shard, client, new Cursor(link), callback);
     }
 
-    private static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Long> callback) {
+    private static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {
         BrokerServices.of(shard)
                 .produce
-                .send(client, request, ProduceCallback.mapping(callback, StoredMessages::baseOffset));
+                .send(
+                        client,
+                        request,
+                        ProduceCallback.mapping(
+                                callback, stored -> new Appended(stored.baseOffset(), stored.appendTimeMs())));
     }
 
     private final class Cursor implements ProduceRequest {

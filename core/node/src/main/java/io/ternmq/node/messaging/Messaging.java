@@ -31,6 +31,7 @@ import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.catalog.Catalog;
@@ -209,11 +210,10 @@ public final class Messaging {
     }
 
     /**
-     * Stores the messages atomically in the partition of this shard that the request names. The result is the offset of
-     * the first message, or -1 if timed or duplicate messages keep the offsets from being consecutive. The request's
+     * Stores the messages atomically in the partition of this shard that the request names. The request's
      * buffers may be reused once this returns.
      */
-    public void append(Caller caller, int shard, ProduceRequest request, Callback<Long> callback) {
+    public void append(Caller caller, int shard, ProduceRequest request, Callback<Appended> callback) {
         AppendMessages.call(router.shard(shard), caller, request, node.timeMs(), callback);
     }
 

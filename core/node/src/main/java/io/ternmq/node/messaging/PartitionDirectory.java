@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.TopicTotals;
@@ -145,5 +146,9 @@ public final class PartitionDirectory {
             index = known;
         }
         return known;
+    }
+
+    public FeatureLevel featureLevel() {
+        return router.metadata().catalog().featureLevel();
     }
 }

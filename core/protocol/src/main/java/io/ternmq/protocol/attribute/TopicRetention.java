@@ -32,9 +32,9 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     public static final TopicRetention NONE = new TopicRetention(DEFAULT, false, UNLIMITED);
 
     private static final long TIME_MS_MIN = 1_000;
-    private static final Duration TIME_MAX = Duration.ofDays(36_500);
+    static final Duration TIME_MAX = Duration.ofDays(36_500);
     private static final long BYTES_MIN = 1_024;
-    private static final long BYTES_MAX = 1L << 50;
+    static final long BYTES_MAX = 1L << 50;
     private static final long INVALID = -1;
     private static final int PERCENT = 100;
 

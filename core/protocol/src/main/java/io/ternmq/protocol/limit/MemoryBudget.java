@@ -110,6 +110,11 @@ public final class MemoryBudget {
         accounts.remove(account);
     }
 
+    /** Returns the size divided evenly among the open shards. */
+    public long shareBytes() {
+        return sizeBytes / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
+    }
+
     public OutboundMemory outbound() {
         return outbound;
     }

@@ -17,6 +17,9 @@ public final class MessageRecordPlaceholders {
         buffer.putLong(index + MessageRecordLayout.QUEUE_OFFSET, queueOffset, BIG_ENDIAN);
         buffer.putLong(index + MessageRecordLayout.PHYSICAL_OFFSET, position, BIG_ENDIAN);
         buffer.putLong(index + MessageRecordLayout.storeTimestamp(sysFlag), storeTimeMs, BIG_ENDIAN);
+        if ((sysFlag & SysFlag.APPEND_TIME) != 0) {
+            buffer.putLong(index + MessageRecordLayout.BORN_TIMESTAMP, storeTimeMs, BIG_ENDIAN);
+        }
     }
 
     /**

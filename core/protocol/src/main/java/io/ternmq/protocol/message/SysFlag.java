@@ -20,5 +20,8 @@ public final class SysFlag {
     public static final int COMPRESSION_ZSTD = 2 << 8;
     public static final int COMPRESSION_ZLIB = 3 << 8;
 
+    /** TernMQ's own: the born timestamp is the time of storing, as with Kafka's {@code LogAppendTime}. */
+    public static final int APPEND_TIME = 1 << 24;
+
     private SysFlag() {}
 }

@@ -104,4 +104,9 @@ public interface ProduceRequest {
     }
 
     default void release() {}
+
+    /** Returns the size of an append as the producer has sent it, perhaps compressed. */
+    default long sentBytes() {
+        return contentBytes();
+    }
 }

@@ -21,6 +21,11 @@ public interface StoredMessages {
         return offset(0);
     }
 
+    /** Returns the timestamp that has replaced the producer's, or {@link Appended#NO_TIME}. */
+    default long appendTimeMs() {
+        return Appended.NO_TIME;
+    }
+
     long position(int i);
 
     DirectBuffer buffer(int i);

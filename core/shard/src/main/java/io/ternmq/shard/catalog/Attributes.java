@@ -1,12 +1,17 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.PortableAttributes;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Validates topic and group attributes. An attribute that would have no effect is rejected, and the error names it. */
+/** Validates topic and group attributes. An unknown attribute is rejected, and the error names it. */
 public final class Attributes {
     private static final String QUEUE_TYPE = "queue.type";
     private static final Set<String> QUEUE_TYPES = Set.of("SimpleCQ", "BatchCQ");
@@ -47,18 +52,49 @@ public final class Attributes {
      * @return an error message, or null if they are valid
      */
     public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
-        String cleanup = CleanupPolicy.problem(topic);
+        String cleanup = cleanupProblem(topic);
         String problem =
                 cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
-        return problem != null ? problem : retentionProblem(topic);
+        problem = problem != null ? problem : CompactionSettings.problem(topic.attributes());
+        return problem != null
+                ? problem
+                : retentionProblem(topic.withAttributes(RetentionAliases.resolve(topic.attributes(), current)));
     }
 
-    /** Returns a valid topic as it is stored; see {@link PortableAttributes}. */
-    public static TopicConfig portable(TopicConfig topic) {
+    /**
+     * Returns a valid topic as it is stored; see {@link PortableAttributes} and {@link RetentionAliases}.
+     *
+     * @throws io.ternmq.protocol.request.RejectedException if a changed attribute needs a higher feature level
+     */
+    public static TopicConfig stored(TopicConfig topic, Map<String, String> current, FeatureLevel level) {
         Map<String, String> attributes = new TreeMap<>(topic.attributes());
+        attributes.forEach((name, value) -> {
+            // Version 0.1 reads a policy that is not a single word as DELETE.
+            boolean isNew = name.equals(CleanupPolicy.ATTRIBUTE)
+                    ? !value.chars().allMatch(Character::isLetter)
+                    : TopicSetting.find(name) != null;
+            if (isNew && !value.equals(current.get(name))) {
+                level.require(FeatureLevel.V0_2, name + ": " + value);
+            }
+        });
         attributes.replaceAll(PortableAttributes::value);
-        return new TopicConfig(
-                topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), attributes);
+        return topic.withAttributes(RetentionAliases.resolve(attributes, current));
+    }
+
+    private static @Nullable String cleanupProblem(TopicConfig topic) {
+        String value = topic.attributes().getOrDefault(CleanupPolicy.ATTRIBUTE, "");
+        String name = topic.name();
+        if (CleanupPolicy.parse(value) == null) {
+            return CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: DELETE or COMPACTION)";
+        }
+        if (Names.isInternalTopic(name) && CleanupPolicy.parse(value) == CleanupPolicy.COMPACTION_AND_DELETE) {
+            return CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: one policy, since " + name + " is internal)";
+        }
+        return topic.isCompacted()
+                        && (Names.isRetryTopic(name) || Names.isDeadLetterTopic(name) || Names.isSystemTopic(name))
+                ? CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: DELETE, since " + name
+                        + " is written by the broker)"
+                : null;
     }
 
     private static @Nullable String retentionProblem(TopicConfig topic) {
@@ -66,8 +102,9 @@ public final class Attributes {
         if (!TopicRetention.of(topic.attributes()).isDeclared()) {
             return null;
         }
-        if (topic.isCompacted()) {
-            return "retention: set for the compacted topic " + name + " (expected: either retention or compaction)";
+        if (!CleanupPolicy.of(topic.attributes()).deletes()) {
+            return "retention: set for the compacted topic " + name
+                    + " (expected: either retention or compaction, or the policy compact,delete)";
         }
         return Names.isInternalTopic(name) || Names.isRetryTopic(name)
                 ? "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)"
@@ -107,7 +144,10 @@ public final class Attributes {
                         ? null
                         : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT + "; set " + TopicRetention.TIME
                                 + " instead)";
-            default -> unknown(name, TOPIC_ATTRIBUTES);
+            default -> {
+                TopicSetting setting = TopicSetting.find(name);
+                yield setting == null ? unknown(name, TOPIC_ATTRIBUTES) : setting.problem(value);
+            }
         };
     }
 

@@ -1,9 +1,13 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +18,8 @@ public final class Topic {
     private final TopicPart part;
     private final boolean translated;
     private final int partitionCount;
-    private final boolean compacted;
+    private final @Nullable CompactionSettings compaction;
+    private final SendRules sendRules;
     private final boolean prioritized;
     private final long deduplicationMs;
     private final TopicRetention retention;
@@ -37,7 +42,8 @@ public final class Topic {
                 part.queueCount(), TopicPart.partitionCount(config.name(), map, part.shard(), part.queueCount()));
         this.config = config;
         this.queueNos = queueNos;
-        this.compacted = config.isCompacted();
+        this.compaction = CompactionSettings.of(config.attributes());
+        this.sendRules = SendRules.of(config.attributes());
         this.prioritized = config.isPrioritized();
         this.deduplicationMs = Deduplication.windowMs(config.attributes());
         this.retention = TopicRetention.of(config.attributes());
@@ -51,9 +57,23 @@ public final class Topic {
         return config;
     }
 
-    /** Returns whether retention keeps the latest message per key. Every message must then have a key. */
+    /** Returns whether compaction keeps only the latest message per key. Every message must then have a key. */
     public boolean isCompacted() {
-        return compacted;
+        return compaction != null;
+    }
+
+    /** Returns null unless the topic is compacted. */
+    public @Nullable CompactionSettings compaction() {
+        return compaction;
+    }
+
+    /** Returns whether the log cleaner compacts the topic. Other compacted topics wait for the server's retention. */
+    public boolean isCleaned(FeatureLevel level) {
+        return compaction != null && level.isAtLeast(FeatureLevel.V0_2) && !Names.isInternalTopic(name());
+    }
+
+    public SendRules sendRules() {
+        return sendRules;
     }
 
     /** Returns whether the queues represent priorities; see {@link io.ternmq.protocol.attribute.Priority}. */

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.naming.Names;
 import java.util.Map;
@@ -40,8 +41,12 @@ public record TopicConfig(
         return new TopicConfig(name, queues, queues, permission, ordered, attributes);
     }
 
+    public TopicConfig withAttributes(Map<String, String> newAttributes) {
+        return new TopicConfig(name, readQueues, writeQueues, permission, ordered, newAttributes);
+    }
+
     public boolean isCompacted() {
-        return CleanupPolicy.of(attributes) == CleanupPolicy.COMPACTION;
+        return CleanupPolicy.of(attributes).compacts();
     }
 
     /** Returns whether the queues represent priorities; see {@link Priority}. */

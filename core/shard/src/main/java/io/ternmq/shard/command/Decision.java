@@ -1,6 +1,7 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.log.CommandLimits;
+import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
@@ -147,6 +148,12 @@ public interface Decision {
      * @param message the whole record as stored in the log
      */
     void move(EncodedMessage message, int queueNo);
+
+    /** Removes committed messages from their queue. Readers stop seeing them once the record is durable. */
+    void remove(Removal removal);
+
+    /** Returns the retention time of topics that have none of their own. */
+    long defaultRetentionMs();
 
     /** Completes the command once the queue has a message at or after its offset, or at its deadline. */
     void await(AwaitMessages waiter);

@@ -3,6 +3,7 @@ package io.ternmq.shard.command;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An encoded message to be appended; the shard fills in fields such as the offset and position. The bytes must not
@@ -19,7 +20,7 @@ public final class EncodedMessage {
     private final long[] keyHashes;
     private boolean isInIdRange;
     private int keyedQueueNo = NO_QUEUE;
-    private long[] keyedHashes = NO_KEYS;
+    private @Nullable String compactionKey;
     private long queueOffset = -1;
     private long position = -1;
 
@@ -97,26 +98,28 @@ public final class EncodedMessage {
      */
     public void findKeyIn(int queueNo) {
         if (keyedQueueNo != queueNo) {
-            String key = CompactionKey.of(new MessageRecord().wrap(buffer, index, length));
-            keyedHashes = key == null ? keyHashes : CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, key));
+            compactionKey = CompactionKey.of(new MessageRecord().wrap(buffer, index, length));
             keyedQueueNo = queueNo;
         }
     }
 
     /** Returns whether the message has a key, which compacted topics require. */
     public boolean hasKeyIn(int queueNo) {
-        return keyHashesIn(queueNo).length > keyHashes.length;
+        findKeyIn(queueNo);
+        return compactionKey != null;
     }
 
     /** Returns the key hashes plus the compaction key's hash, if there is one. Do not modify the array. */
     public long[] keyHashesIn(int queueNo) {
         findKeyIn(queueNo);
-        return keyedHashes;
+        return compactionKey == null
+                ? keyHashes
+                : CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, compactionKey));
     }
 
     /** Returns the size in the log when appended to a compacted queue. */
     public long logBytesIn(int queueNo) {
-        return CommandLimits.messageBytes(length, keyHashesIn(queueNo).length);
+        return CommandLimits.messageBytes(length, keyHashes.length + (hasKeyIn(queueNo) ? 1 : 0));
     }
 
     /** Returns the queue offset, or -1 before the append. */

@@ -328,7 +328,8 @@ public final class StateCommands {
         Topic existing = decision.state().topics().get(config.name());
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
-        return Attributes.portable(config);
+        return Attributes.stored(
+                config, existing == null ? Map.of() : existing.config().attributes(), decision.featureLevel());
     }
 
     /**

@@ -296,7 +296,7 @@ public final class Compaction implements Relocator {
         committedCount += FormerPosition.isCommitted(record) ? 1 : 0;
         long origin = FormerPosition.origin(log.reader(), log.queues(), queueNo, record);
         long[] keyHashes = FormerPosition.with(copier.keyHashes(record), record, origin);
-        String key = state.topics().isCompacted(queueNo) ? CompactionKey.of(record) : null;
+        String key = state.isCompactedOnTrim(queueNo) ? CompactionKey.of(record) : null;
         if (key != null) {
             keyHashes = CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, key));
         }

@@ -1,14 +1,14 @@
 /**
- * Log compaction: before retention deletes part of the log, the latest message per key of each compacted topic is
- * copied forward.
+ * Log compaction, in two independent steps, because all topics share the log's segments.
  * <pre>
- *   retention wants to trim the log to T
- *     CompactionScan (background)  checks each compacted message before T for a newer version of its key
- *     Compaction (shard thread)    moves those without one: same queue, same offset, new position at the log's end
- *   the log is trimmed to T; messages that were not moved become holes, which readers skip
+ *   LogCleaner   removes overwritten messages from their queues; their offsets become holes, which readers skip
+ *     CleanerRound, CleanerPass (background)   find the queues that are due, and their obsolete messages
+ *   Compaction   frees segments: it moves their remaining messages to the log's end, with the same offsets
+ *     CompactionScan (background)              finds those messages
  * </pre>
- * Compaction has no state of its own: moves are log records, so replay rebuilds the same queues. A scan lost in a
- * crash is repeated. Start at {@link io.ternmq.shard.compaction.Compaction}.
+ * The cleaner leaves out the server's internal topics, and all topics below its feature level. For those, the scan
+ * drops each expired message that has a newer version in the key index. Removals and moves are log records, so replay
+ * rebuilds the same queues. Start at {@link io.ternmq.shard.compaction.LogCleaner}.
  */
 @NullMarked
 package io.ternmq.shard.compaction;

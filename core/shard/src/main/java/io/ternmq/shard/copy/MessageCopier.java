@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.KeyHashes;
 import java.nio.charset.StandardCharsets;
@@ -70,10 +71,12 @@ public final class MessageCopier {
 
     private EncodedMessage copy(
             MessageRecord source, Changes changes, int sysFlag, long preparedPosition, byte[] properties) {
+        // A retry or a dead letter keeps the time at which its original was appended.
+        boolean keepsTime = Names.isRetryTopic(changes.topic()) || Names.isDeadLetterTopic(changes.topic());
         fields.copyOf(source)
                 .topic(changes.topic().getBytes(StandardCharsets.UTF_8))
                 .queueId(changes.queueId())
-                .sysFlag(sysFlag)
+                .sysFlag(keepsTime ? sysFlag & ~SysFlag.APPEND_TIME : sysFlag)
                 .preparedTransactionOffset(preparedPosition)
                 .reconsumeTimes(changes.reconsumeTimes())
                 .properties(properties);

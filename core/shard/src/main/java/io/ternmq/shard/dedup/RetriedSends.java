@@ -1,6 +1,7 @@
 package io.ternmq.shard.dedup;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -108,7 +109,8 @@ public final class RetriedSends {
             if (isAcknowledged(slot) && !recent.isOvertaken(slot, bornMs)) {
                 return null;
             }
-            if (position < log.committedPosition() && log.reader().readAt(position, same, scratch)) {
+            if (position < log.committedPosition()
+                    && log.reader().tryReadEvenIfRemoved(position, same, scratch) == LogReader.ReadStatus.READ) {
                 recent.markAcknowledged(slot, -senders.number(sender), bornMs);
                 return same.original();
             }

@@ -4,7 +4,6 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
@@ -136,7 +135,7 @@ public final class Expiry {
     }
 
     private boolean isNeeded() {
-        return state.topics().hasOwnRetention() || held.sinceMs() != Long.MAX_VALUE;
+        return state.topics().hasOwnRetention() || state.hasCleanedTopics() || held.sinceMs() != Long.MAX_VALUE;
     }
 
     /**
@@ -175,6 +174,19 @@ public final class Expiry {
     public boolean isDue(long nowMs) {
         return nowMs >= nextMs
                 || (seenVersion != state.topics().retentionVersion() && survey == null && peerCheck == null);
+    }
+
+    /** Returns whether messages are being counted. None may be removed meanwhile. */
+    public boolean isSurveying() {
+        return survey != null || peerCheck != null;
+    }
+
+    /** Call when compaction removes messages of a queue. */
+    public void recount(String topic, int queueId) {
+        TopicTally tally = tallies.get(topic);
+        if (tally != null) {
+            tally.reset(queueId);
+        }
     }
 
     public void surveyNow() {
@@ -235,7 +247,8 @@ public final class Expiry {
 
     private void begin(Decision decision) {
         PeerCheck check = peerCheck == null ? askPeers(decision) : peerCheck;
-        if (!check.heldTopics().isDone() && decision.nowMs() < check.deadlineMs()) {
+        if (log.queues().hasPendingRemovals()
+                || (!check.heldTopics().isDone() && decision.nowMs() < check.deadlineMs())) {
             peerCheck = check;
             return;
         }
@@ -250,7 +263,8 @@ public final class Expiry {
         Map<String, TopicTally> current = new HashMap<>();
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
-            TopicTally tally = known != null && isCurrent(known.topic()) ? known : new TopicTally(topic);
+            TopicTally tally =
+                    known != null && isCurrent(known.topic()) ? known : new TopicTally(topic, state.featureLevel());
             tally.setConsumed(
                     tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
             current.put(topic.name(), tally);
@@ -258,8 +272,7 @@ public final class Expiry {
         current.remove(Names.HALF_TOPIC);
         tallies = current;
         if (source == null) {
-            source = new QueueTally.Source(
-                    log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch(), new MessageRecord());
+            source = new QueueTally.Source(log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch());
         }
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();

@@ -204,7 +204,7 @@ public final class LogPace {
                 .filter(queueNo -> Arrays.binarySearch(waiting, queueNo) < 0)
                 .toArray();
         Map<Integer, Long> compactBefore = new HashMap<>(totals.compactBefore());
-        compactBefore.keySet().removeIf(queueNo -> !state.topics().isCompacted(queueNo));
+        compactBefore.keySet().removeIf(queueNo -> !state.isCompactedOnTrim(queueNo));
         compaction.scanRetained(queueNos, position, queueNo -> compactBefore.getOrDefault(queueNo, 0L));
         candidate = position;
     }

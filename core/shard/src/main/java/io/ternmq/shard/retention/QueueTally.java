@@ -1,11 +1,9 @@
 package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.compaction.Compaction;
 import java.util.function.LongPredicate;
 
@@ -14,25 +12,19 @@ import java.util.function.LongPredicate;
  * by the shard thread between surveys.
  */
 final class QueueTally {
-    private static final long UNKNOWN = -1;
-    private static final ReadLimits ONE = new ReadLimits(1, 1, 1 << 16);
-
     private final int queueNo;
+    private final AgeSearch ages;
     private long first;
     private long end;
     private long count;
     private long bytes;
-    /**
-     * A lower bound of the store times of the messages from offset {@code first} on. While this time is within the
-     * retention period, no message has expired, so the log need not be read.
-     */
-    private long oldestMs = UNKNOWN;
 
     /** The log, with the buffers that all tallies share. */
-    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch, MessageRecord record) {}
+    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch) {}
 
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
+        this.ages = new AgeSearch(queueNo);
     }
 
     /** Returns the first offset that is to be retained. */
@@ -46,7 +38,7 @@ final class QueueTally {
     }
 
     long oldestMs() {
-        return oldestMs;
+        return ages.oldestMs();
     }
 
     /** Counts the next batch of messages before the offset, and returns whether all of them are now counted. */
@@ -121,50 +113,8 @@ final class QueueTally {
         return sum;
     }
 
-    /**
-     * Returns the offset after the last counted message that has expired. Store times never decrease within a queue.
-     * Only a message with a valid checksum is trusted, because a corrupt time could be anything.
-     */
+    /** Returns the offset after the last counted message that has expired. */
     long expiredEnd(LongPredicate isExpired, Source source) {
-        if (oldestMs != UNKNOWN && !isExpired.test(oldestMs)) {
-            return first;
-        }
-        long low = first;
-        long high = end;
-        boolean isBounded = false;
-        for (long step = 1; low < high; step = isBounded ? step : 2 * step) {
-            long probe = isBounded ? (low + high) >>> 1 : Math.min(high, low + step) - 1;
-            long[] found = read(probe, source);
-            if (probe == first && found[0] == first) {
-                oldestMs = found[1];
-            }
-            if (found[0] != UNKNOWN && found[0] < high && isExpired.test(found[1])) {
-                low = found[0] + 1;
-            } else {
-                high = probe;
-                isBounded = true;
-            }
-        }
-        return low;
-    }
-
-    /** Returns the offset and store time of the first valid message from an offset on, or {@link #UNKNOWN}. */
-    private long[] read(long from, Source source) {
-        long[] found = {UNKNOWN, UNKNOWN};
-        source.log()
-                .reader()
-                .read(
-                        queueNo,
-                        from,
-                        ONE,
-                        TagFilter.ALL,
-                        (buffer, index, length, offset) -> {
-                            found[0] = offset;
-                            found[1] =
-                                    source.record().wrap(buffer, index, length).storeTimestamp();
-                            return true;
-                        },
-                        source.scratch());
-        return found;
+        return ages.oldEnd(first, end, isExpired, source.log().reader(), source.scratch());
     }
 }

@@ -127,7 +127,7 @@ final class Survey {
     }
 
     private boolean update(TopicTally topic, QueueTally queue) {
-        TopicRetention retention = topic.topic().retention();
+        TopicRetention retention = topic.retention();
         if (dropEnd == NOT_YET) {
             if (!queue.countTo(countEnd, source)) {
                 return false;

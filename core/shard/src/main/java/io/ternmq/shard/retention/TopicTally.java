@@ -1,5 +1,8 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -20,25 +23,43 @@ final class TopicTally {
         WAITING
     }
 
+    private static final TopicRetention FOREVER =
+            new TopicRetention(TopicRetention.UNLIMITED, false, TopicRetention.UNLIMITED);
+
     private final Topic topic;
+    private final TopicRetention retention;
     private final Kind kind;
     private final @Nullable QueueTally[] queues;
     private long @Nullable [] consumed;
 
-    TopicTally(Topic topic) {
+    TopicTally(Topic topic, FeatureLevel level) {
+        boolean isCleaned = topic.isCleaned(level);
+        this.retention =
+                isCleaned && !CleanupPolicy.of(topic.config().attributes()).deletes() ? FOREVER : topic.retention();
         this.topic = topic;
         this.queues = new QueueTally[topic.queueCount()];
         if (WaitingTopics.contains(topic.name())) {
             kind = Kind.WAITING;
-        } else if (topic.isCompacted()) {
+        } else if (topic.isCompacted() && !isCleaned) {
             kind = Kind.COMPACTED;
         } else {
-            kind = topic.retention().isDeclared() ? Kind.OWN : Kind.DEFAULT;
+            kind = retention.isDeclared() ? Kind.OWN : Kind.DEFAULT;
         }
     }
 
     Topic topic() {
         return topic;
+    }
+
+    TopicRetention retention() {
+        return retention;
+    }
+
+    /** Makes the next survey count the queue from its start. */
+    void reset(int queueId) {
+        if (queueId < queues.length) {
+            queues[queueId] = null;
+        }
     }
 
     Kind kind() {

@@ -98,6 +98,16 @@ public final class ShardState {
         return ShardCount.of(table(), settings::get);
     }
 
+    /** Returns whether any topic {@linkplain Topic#isCleaned is cleaned}. */
+    public boolean hasCleanedTopics() {
+        return featureLevel.isAtLeast(FeatureLevel.V0_2) && topics.hasCleaned();
+    }
+
+    /** Returns whether the queue is compacted only when its segments are deleted, which needs its keys in the key index. */
+    public boolean isCompactedOnTrim(int queueNo) {
+        return topics.isCompacted(queueNo) && !(featureLevel.isAtLeast(FeatureLevel.V0_2) && topics.isCleaned(queueNo));
+    }
+
     public GroupTable groups() {
         return groups;
     }
@@ -270,8 +280,8 @@ public final class ShardState {
      * @param position the log's committed position
      */
     public void publish(Catalog catalog, long position) {
-        catalog.publishFeatureLevel(featureLevel);
         if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty() && changedRows.isEmpty()) {
+            catalog.publishFeatureLevel(featureLevel);
             catalog.advanceTo(position);
         } else {
             catalog.publish(position, () -> publishChanges(catalog));
@@ -279,6 +289,8 @@ public final class ShardState {
     }
 
     private void publishChanges(Catalog catalog) {
+        // A snapshot must not combine a raised level with the topics from before it.
+        catalog.publishFeatureLevel(featureLevel);
         catalog.publishShardCount(shardCount());
         if (!changedTopics.isEmpty()) {
             deletedTopics.forEach(catalog::topicDeleted);
@@ -435,9 +447,9 @@ public final class ShardState {
         }
     }
 
-    /** The metadata of offsets changes with every commit, and like the offsets it is not part of the catalog. */
+    /** Progress that changes all the time is not part of the catalog. */
     private void markChanged(StateId id) {
-        if (id.kind() != StateKind.OFFSET_METADATA) {
+        if (id.kind() != StateKind.OFFSET_METADATA && id.kind() != StateKind.CLEANER_CHECKPOINT) {
             changedRows.add(id);
         }
     }

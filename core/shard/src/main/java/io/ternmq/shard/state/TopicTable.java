@@ -5,6 +5,7 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.legacy.LegacyTopics;
@@ -15,6 +16,7 @@ import io.ternmq.shard.record.TopicPut;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,6 +44,8 @@ public final class TopicTable {
 
     /** The queues of the sharded topics that have no list. */
     private long unlistedLoad;
+    /** The compacted queues that the log cleaner takes, once the feature level allows it. */
+    private final QueueNumberSet cleanedQueues = new QueueNumberSet();
 
     private int nextQueueNo;
     private int ownRetentionCount;
@@ -89,6 +93,14 @@ public final class TopicTable {
     /** Returns the numbers of all queues, ascending, in a new array. */
     public int[] liveQueues() {
         return liveQueues.toArray();
+    }
+
+    boolean isCleaned(int queueNo) {
+        return cleanedQueues.contains(queueNo);
+    }
+
+    boolean hasCleaned() {
+        return cleanedQueues.runCount() > 0;
     }
 
     public boolean hasOwnRetention() {
@@ -217,7 +229,15 @@ public final class TopicTable {
         TopicRetention was = before == null ? TopicRetention.NONE : before.retention();
         TopicRetention is = after == null ? TopicRetention.NONE : after.retention();
         ownRetentionCount += (is.isDeclared() ? 1 : 0) - (was.isDeclared() ? 1 : 0);
-        if (!is.equals(was) || (before != null && before.isCompacted()) != (after != null && after.isCompacted())) {
+        for (int queueNo : before == null || !before.isCompacted() ? new int[0] : before.queueNos()) {
+            cleanedQueues.set(queueNo, false);
+        }
+        for (int queueNo : after == null || !after.isCleaned(FeatureLevel.NEWEST) ? new int[0] : after.queueNos()) {
+            cleanedQueues.set(queueNo, true);
+        }
+        if (!is.equals(was)
+                || !Objects.equals(
+                        before == null ? null : before.compaction(), after == null ? null : after.compaction())) {
             retentionVersion++;
         }
     }

@@ -30,8 +30,6 @@ public final class LogTail {
 
     private static final int COUNT_MAX = 4_096;
 
-    private static final ReadLimits ONE = new ReadLimits(1, 1, COUNT_MAX);
-
     private final TopicSelection selection;
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
@@ -117,7 +115,7 @@ public final class LogTail {
             if (selection.include(topic.name())
                     && Permission.isReadable(topic.config().permission())) {
                 for (int number : topic.queueNos()) {
-                    Queue queue = new Queue(number, !topic.isCompacted());
+                    Queue queue = new Queue(number, !topic.isCompacted() || topic.isCleaned(catalog.featureLevel()));
                     queue.next = endBefore(log, queue, from, scratch);
                     queues.add(queue);
                 }
@@ -189,15 +187,15 @@ public final class LogTail {
         return high;
     }
 
-    /** Returns the original position of the first message from the offset on, or 0 if there is none. */
+    /** Returns the original position of the first message from the offset on; 0 if the offset has expired. */
     private long origin(CommitLog log, Queue queue, long offset, ReadScratch scratch) {
-        long[] position = {0};
+        long[] position = {Long.MAX_VALUE};
         RecordSink sink = (buffer, index, length, at) -> {
             position[0] = origin(log, queue, record.wrap(buffer, index, length));
             return true;
         };
-        log.reader().read(queue.number, offset, ONE, TagFilter.ALL, sink, scratch);
-        return position[0];
+        ReadResult result = log.reader().readNext(queue.number, offset, sink, scratch);
+        return result.end() == ReadResult.End.BEFORE_MIN ? 0 : position[0];
     }
 
     private static long origin(CommitLog log, Queue queue, MessageRecord message) {

@@ -4,6 +4,7 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.legacy.CompactionLags;
 import io.ternmq.shard.record.FeatureLevelRaised;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayDeque;
@@ -26,6 +27,9 @@ public final class Upgrade {
     public static boolean raise(Decision decision, FeatureLevel level) {
         if (decision.state().featureLevel().isAtLeast(level)) {
             return false;
+        }
+        if (level.isAtLeast(FeatureLevel.V0_2)) {
+            CompactionLags.preserve(decision);
         }
         decision.append(new FeatureLevelRaised(level));
         return true;

@@ -2,11 +2,17 @@ package io.ternmq.shard.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.naming.Names;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CleanupPolicyTest {
+    private static @Nullable String problem(TopicConfig topic) {
+        return Attributes.problem(topic, Map.of());
+    }
+
     private static TopicConfig topic(String name, Map<String, String> attributes) {
         return new TopicConfig(name, 1, 1, Permission.READ | Permission.WRITE, false, attributes);
     }
@@ -19,19 +25,18 @@ class CleanupPolicyTest {
     void isDeclaredInRocketMqsWordsOrInKafkas() {
         for (String word : new String[] {"COMPACTION", "compaction", "compact"}) {
             assertThat(topic(word).isCompacted()).isTrue();
-            assertThat(CleanupPolicy.problem(topic(word))).isNull();
+            assertThat(problem(topic(word))).isNull();
         }
         for (String word : new String[] {"DELETE", "delete", ""}) {
             assertThat(topic(word).isCompacted()).isFalse();
-            assertThat(CleanupPolicy.problem(topic(word))).isNull();
+            assertThat(problem(topic(word))).isNull();
         }
         assertThat(topic("prices", Map.of()).isCompacted()).isFalse();
     }
 
     @Test
     void anUnknownWordIsAProblemAndMeansDelete() {
-        assertThat(CleanupPolicy.problem(topic("shred")))
-                .isEqualTo("cleanup.policy: shred (expected: DELETE or COMPACTION)");
+        assertThat(problem(topic("shred"))).isEqualTo("cleanup.policy: shred (expected: DELETE or COMPACTION)");
         assertThat(topic("shred").isCompacted()).isFalse();
     }
 
@@ -39,7 +44,7 @@ class CleanupPolicyTest {
     void internalTopicsAreNotCompacted() {
         Map<String, String> compacted = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
         for (String name : new String[] {"%RETRY%group", "%DLQ%group", Names.TIMER_TOPIC}) {
-            assertThat(CleanupPolicy.problem(topic(name, compacted))).contains("expected: DELETE", name);
+            assertThat(problem(topic(name, compacted))).contains("expected: DELETE", name);
         }
     }
 }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.ShardState;

@@ -13,13 +13,14 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.CompactionKey;
@@ -144,6 +145,33 @@ class CompactionPassTest {
         assertThat(scanRetained(entry.position(0)).bytes()).isZero();
         assertThat(scanRetained(secondCopy).bytes()).isEqualTo(copyBytes(5_000, count));
         assertThat(scanRetained(log.endPosition()).bytes()).isEqualTo(copyBytes(0, count));
+    }
+
+    @Test
+    void theCleanerTakesSeveralPassesWhenTheKeysExceedItsMemory() {
+        int keys = 400;
+        for (int i = 0; i < 2 * keys; i++) {
+            append(COMPACTED, "k".repeat(1_000) + i % keys, 1);
+        }
+        var settings = Objects.requireNonNull(CompactionSettings.of(Map.of(CleanupPolicy.ATTRIBUTE, "compact")));
+        CleanerCheckpoint checkpoint = CleanerCheckpoint.NONE;
+        int passCount = 0;
+        try (var scratch = new ReadScratch()) {
+            for (; checkpoint.cleanOffset() < 2L * keys; passCount++) {
+                var range = new DirtyRange("prices", 0, COMPACTED, settings, checkpoint, true);
+                range.extend(log, storedMs -> true, scratch);
+                var pass = new CleanerPass(log, range, storedMs -> true, false, OffsetMap.BYTES_MIN);
+                while (pass.work(scratch, log.queues()::removeReplayed)) {
+                    assertThat(passCount).isLessThan(10);
+                }
+                checkpoint = pass.checkpoint().apply(0);
+            }
+        }
+
+        assertThat(passCount).isGreaterThan(2);
+        for (int offset = 0; offset < 2 * keys; offset++) {
+            assertThat(log.queues().isRemoved(COMPACTED, offset)).isEqualTo(offset < keys);
+        }
     }
 
     private long copyBytes(int fromOffset, int toOffset) {

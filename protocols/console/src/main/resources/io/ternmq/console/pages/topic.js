@@ -98,7 +98,7 @@ function settings(topic) {
     [t('Message type'), typeName(topic.type)],
     [partitionsLabel(), number(topic.partitions)],
     [t('Size'), bytes(topic.bytes)],
-    [t('Retention'), topic.compacted ? t('Latest message per key (compacted)') : retention(topic)],
+    [t('Retention'), [topic.compacted && t('Latest message per key (compacted)'), deletes(topic) && retention(topic)].filter(Boolean).join('; ')],
     [t('Readable'), topic.readable ? t('yes') : t('no')],
     [t('Writable'), topic.writable ? t('yes') : t('no')],
     ...Object.entries(topic.attributes).map(([key, value]) => [h('span', { class: 'mono' }, key), h('span', { class: 'mono' }, value)]),
@@ -109,7 +109,8 @@ const TIME = 'retention.time';
 const SIZE = 'retention.size';
 const KEEPS = { default: phrase('The server’s retention settings'), time: phrase('For a time'), forever: phrase('Forever'), consumed: phrase('Until every group has consumed them') };
 
-const mayRetain = (topic) => !topic.compacted && (topic.purpose === 'normal' || topic.purpose === 'dead-letters');
+const deletes = (topic) => !topic.compacted || /delete/i.test(topic.attributes['cleanup.policy']);
+const mayRetain = (topic) => deletes(topic) && (topic.purpose === 'normal' || topic.purpose === 'dead-letters');
 
 function keepOf(topic) {
   const time = (topic.attributes[TIME] || 'default').toLowerCase();

@@ -30,8 +30,8 @@ public final class AdminApis {
             int newTopicPartitions,
             ConfigResource... otherResources) {
         var runner = new PartRunner(admin);
-        var brokerConfigs = new BrokerConfigs(admin, newTopicPartitions);
-        var topicConfigs = new TopicConfigs(brokerConfigs);
+        var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions);
+        var topicConfigs = new TopicConfigs(brokerConfigs, topics.directory()::featureLevel);
         var configs = new ConfigsHandler(
                 runner,
                 Stream.concat(Stream.of(topicConfigs, brokerConfigs), Stream.of(otherResources))

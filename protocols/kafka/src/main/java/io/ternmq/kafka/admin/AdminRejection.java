@@ -43,6 +43,10 @@ public final class AdminRejection extends RuntimeException {
         }
     }
 
+    static AdminRejection invalidConfig(String name, String value, String expected) {
+        return new AdminRejection(KafkaError.INVALID_CONFIG, name + ": " + value + " (expected: " + expected + ")");
+    }
+
     public KafkaError error() {
         return error;
     }

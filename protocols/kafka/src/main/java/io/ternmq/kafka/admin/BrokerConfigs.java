@@ -5,8 +5,10 @@ import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaLimits;
+import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.protocol.attribute.TopicSetting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +19,11 @@ final class BrokerConfigs implements ConfigResource {
     private static final byte TYPE = 4;
 
     private final AdminEntry entry;
+    private final KafkaBrokers brokers;
     private final int newTopicPartitions;
 
-    BrokerConfigs(AdminEntry entry, int newTopicPartitions) {
+    BrokerConfigs(AdminEntry entry, KafkaBrokers brokers, int newTopicPartitions) {
+        this.brokers = brokers;
         this.entry = entry;
         this.newTopicPartitions = newTopicPartitions;
     }
@@ -36,18 +40,27 @@ final class BrokerConfigs implements ConfigResource {
                 ? List.of()
                 : List.of(
                         fixed("auto.create.topics.enable", setting("topic.auto-create")),
-                        fixed("default.replication.factor", 1),
+                        fixed("default.replication.factor", replicationFactor()),
                         fixed("delete.topic.enable", true),
                         fixed("log.cleanup.policy", TopicConfigs.DELETE),
-                        fixed("log.message.timestamp.type", TopicConfigs.CREATE_TIME),
+                        fixed("log.message.timestamp.type", TopicSetting.MESSAGE_TIMESTAMP_TYPE.value(Map.of())),
                         fixed("log.retention.ms", retentionMs()),
-                        fixed("min.insync.replicas", 1),
+                        fixed("min.insync.replicas", quorum()),
                         fixed("num.partitions", newTopicPartitions),
                         fixed("socket.request.max.bytes", KafkaLimits.REQUEST_BYTES_MAX));
     }
 
     private static Entry fixed(String name, Object value) {
         return new Entry(name, value.toString(), Source.STATIC_BROKER, true);
+    }
+
+    int replicationFactor() {
+        return brokers.replicationFactor();
+    }
+
+    /** Returns the number of replicas that a send waits for. */
+    int quorum() {
+        return replicationFactor() / 2 + 1;
     }
 
     /** Returns the retention time of topics that have none of their own; -1 if it is unlimited. */
@@ -57,7 +70,7 @@ final class BrokerConfigs implements ConfigResource {
                 .orElse(-1L);
     }
 
-    /** Returns how long a record of a compacted topic is certain to be kept. A size limit can remove it at any age. */
+    /** Returns how long version 0.1 is certain to keep a compacted record. A size limit can remove it at any age. */
     long uncompactedMs() {
         if (SizeText.parse(setting("log.retention-size")).orElse(0L) > 0) {
             return 0;

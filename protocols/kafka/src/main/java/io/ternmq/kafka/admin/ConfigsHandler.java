@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class ConfigsHandler {
     private static final byte UNKNOWN_TYPE = 0;
 
+    /** Bounds the names and values in one response, which a small request could otherwise make huge. */
+    private static final long DESCRIBED_CHARS_MAX = 12 << 20;
+
     private final PartRunner runner;
     private final List<ConfigResource> resources;
 
@@ -30,6 +33,9 @@ final class ConfigsHandler {
     private record Edit(byte type, String name, UnaryOperator<Map<String, String>> change) {}
 
     void describe(DescribeConfigsApi.Request request, KafkaExchange<DescribeConfigsApi.Response> exchange) {
+        // The parts run one after the other. Most entries are defaults, which all topics share.
+        Map<ConfigResource.Entry, DescribeConfigsApi.Config> shared = new HashMap<>();
+        long[] chars = {0};
         runner.run(
                 exchange.connection(),
                 request.resources(),
@@ -38,8 +44,20 @@ final class ConfigsHandler {
                     List<DescribeConfigsApi.Config> configs =
                             resource(wanted.resourceType()).describe(admin, caller, wanted.resourceName()).stream()
                                     .filter(entry -> keys.isEmpty() || keys.contains(entry.name()))
-                                    .map(entry -> config(entry, request.includeSynonyms()))
+                                    .map(entry -> shared.computeIfAbsent(
+                                            entry, absent -> config(entry, request.includeSynonyms())))
                                     .toList();
+                    chars[0] += configs.stream()
+                            .mapToLong(config -> (1L + config.synonyms().size())
+                                    * (config.name().length()
+                                            + String.valueOf(config.value()).length()))
+                            .sum();
+                    if (chars[0] > DESCRIBED_CHARS_MAX) {
+                        throw new AdminRejection(
+                                KafkaError.INVALID_REQUEST,
+                                "settings: " + chars[0] + " characters (expected: at most " + DESCRIBED_CHARS_MAX
+                                        + "; describe fewer resources at once)");
+                    }
                     return new DescribeConfigsApi.Result(
                             KafkaError.NONE, null, wanted.resourceType(), wanted.resourceName(), configs);
                 },
@@ -97,7 +115,7 @@ final class ConfigsHandler {
             case IncrementalAlterConfigsApi.DELETE -> values.remove(name);
             case IncrementalAlterConfigsApi.APPEND, IncrementalAlterConfigsApi.SUBTRACT -> {
                 if (!name.equals(TopicConfigs.CLEANUP_POLICY)) {
-                    throw TopicAttributes.invalid("setting", name, "a list, for this operation");
+                    throw AdminRejection.invalidConfig("setting", name, "a list, for this operation");
                 }
                 Set<String> elements = new LinkedHashSet<>(elements(values.getOrDefault(name, TopicConfigs.DELETE)));
                 elements(required(name, config.value()))
@@ -119,7 +137,7 @@ final class ConfigsHandler {
 
     static String required(String name, @Nullable String value) {
         if (value == null) {
-            throw TopicAttributes.invalid(name, "null", "a value");
+            throw AdminRejection.invalidConfig(name, "null", "a value");
         }
         return value;
     }

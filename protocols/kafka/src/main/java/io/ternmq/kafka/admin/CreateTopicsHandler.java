@@ -27,9 +27,6 @@ import java.util.UUID;
 final class CreateTopicsHandler implements ApiHandler<Request, Response> {
     private static final int DEFAULT = -1;
 
-    /** Metadata lists only the leader of a partition. */
-    private static final short LISTED_REPLICAS = 1;
-
     private final PartRunner runner;
     private final KafkaTopics topics;
     private final TopicConfigs configs;
@@ -70,7 +67,7 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
         Map<String, String> values = new HashMap<>();
         topic.configs()
                 .forEach(config -> values.put(config.name(), ConfigsHandler.required(config.name(), config.value())));
-        TopicAttributes wanted = configs.attributes(values);
+        TopicConfigs.Wanted wanted = configs.attributes(values);
         List<CreatedConfig> described = configs.entries(wanted.attributes()).stream()
                 .map(entry ->
                         new CreatedConfig(entry.name(), entry.value(), entry.isReadOnly(), entry.source().code, false))
@@ -82,11 +79,12 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
             id = store(admin, name, partitions, wanted.attributes());
         }
         List<String> ignored = new ArrayList<>(wanted.ignored());
-        if (topic.replicationFactor() > LISTED_REPLICAS) {
+        if (topic.replicationFactor() > configs.replicationFactor()) {
             ignored.add("the replication factor (the server decides how many nodes store a partition)");
         }
         String message = IgnoredSettings.report(topic.name(), ignored, validateOnly);
-        return new Result(topic.name(), id, KafkaError.NONE, message, partitions, LISTED_REPLICAS, described);
+        return new Result(
+                topic.name(), id, KafkaError.NONE, message, partitions, configs.replicationFactor(), described);
     }
 
     private static void check(NewTopic topic, String name, int partitions) {

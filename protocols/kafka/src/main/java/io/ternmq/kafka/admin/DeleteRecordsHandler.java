@@ -15,6 +15,7 @@ import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class DeleteRecordsHandler implements ApiHandler<Request, Response> {
         }
         TopicAdmin shard = admin.shard(admin.shards().get(topic.shard(any))).topics();
         if (Names.isInternalTopic(name)
-                || TopicConfigs.isCompacted(shard.settings(name).attributes())) {
+                || !CleanupPolicy.of(shard.settings(name).attributes()).deletes()) {
             throw new AdminRejection(KafkaError.POLICY_VIOLATION, "the topic is compacted or internal");
         }
         List<Long> offsets = part.partitions.stream().map(Partition::offset).toList();

@@ -78,10 +78,10 @@ public final class GroupConfigs implements ConfigResource {
 
     private static void check(String name, String value) {
         if (!DEFAULTS.containsKey(name)) {
-            throw TopicAttributes.invalid("setting", name, "one of " + DEFAULTS.keySet());
+            throw AdminRejection.invalidConfig("setting", name, "one of " + DEFAULTS.keySet());
         }
         if (name.equals(DELIVERY_LIMIT) && !value.matches("[1-9][0-9]{0,8}")) {
-            throw TopicAttributes.invalid(name, value, "1..999999999");
+            throw AdminRejection.invalidConfig(name, value, "1..999999999");
         }
         String problem = name.equals(DELIVERY_LIMIT) ? null : ShareGroupAttributes.problem(name, value);
         if (problem != null) {

@@ -3,36 +3,61 @@ package io.ternmq.kafka.admin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.legacy.LegacyTopicSettings;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Shows and changes a topic's attributes as Kafka's topic settings. */
 final class TopicConfigs implements ConfigResource {
-    static final String CLEANUP_POLICY = "cleanup.policy";
-    static final String RETENTION_MS = "retention.ms";
-    static final String RETENTION_BYTES = "retention.bytes";
-    static final String TIMESTAMP_TYPE = "message.timestamp.type";
-    static final String COMPACT = "compact";
+    static final String CLEANUP_POLICY = CleanupPolicy.ATTRIBUTE;
     static final String DELETE = "delete";
-    static final String CREATE_TIME = "CreateTime";
 
+    private static final String COMPACT = "compact";
+    private static final String RETENTION_MS = TopicSetting.RETENTION_MS.key();
+    private static final String RETENTION_BYTES = TopicSetting.RETENTION_BYTES.key();
     private static final byte TYPE = 2;
 
     private final BrokerConfigs broker;
+    private final Supplier<FeatureLevel> level;
 
-    TopicConfigs(BrokerConfigs broker) {
+    /**
+     * All attributes of a topic after a request.
+     *
+     * @param ignored the settings that fall short of what they promise in Kafka, each with the reason
+     */
+    record Wanted(Map<String, String> attributes, List<String> ignored) {}
+
+    TopicConfigs(BrokerConfigs broker, Supplier<FeatureLevel> level) {
         this.broker = broker;
+        this.level = level;
     }
 
     @Override
     public byte type() {
         return TYPE;
+    }
+
+    short replicationFactor() {
+        return (short) broker.replicationFactor();
     }
 
     @Override
@@ -42,45 +67,133 @@ final class TopicConfigs implements ConfigResource {
 
     List<Entry> entries(Map<String, String> attributes) {
         Map<String, Entry> entries = new TreeMap<>();
+        defaults().forEach((name, value) -> entries.put(name, new Entry(name, value, Source.DEFAULT, false)));
         values(attributes).forEach((name, value) -> entries.put(name, new Entry(name, value, Source.TOPIC, false)));
-        Map.of(CLEANUP_POLICY, DELETE, RETENTION_BYTES, "-1", TIMESTAMP_TYPE, CREATE_TIME, "min.insync.replicas", "1")
-                .forEach((name, value) -> entries.putIfAbsent(name, new Entry(name, value, Source.DEFAULT, false)));
-        entries.computeIfAbsent(
-                RETENTION_MS, name -> new Entry(name, Long.toString(broker.retentionMs()), Source.DEFAULT, false));
         return List.copyOf(entries.values());
     }
 
-    TopicAttributes attributes(Map<String, String> values) {
-        return TopicAttributes.of(values, broker::uncompactedMs);
+    /** Lists every setting of Kafka 4, because tools such as Spring's KafkaAdmin change only those that are listed. */
+    private Map<String, String> defaults() {
+        Map<String, String> defaults = new HashMap<>();
+        List<TopicSetting> listed =
+                level.get().isAtLeast(FeatureLevel.V0_2) ? List.of(TopicSetting.values()) : LegacyTopicSettings.LISTED;
+        listed.stream()
+                .filter(setting -> !setting.isObsolete())
+                .forEach(setting -> defaults.put(setting.key(), setting.value(Map.of())));
+        defaults.put(CLEANUP_POLICY, DELETE);
+        defaults.put(RETENTION_MS, Long.toString(broker.retentionMs()));
+        defaults.put(TopicSetting.MIN_INSYNC_REPLICAS.key(), Integer.toString(broker.quorum()));
+        return defaults;
     }
 
-    static boolean isCompacted(Map<String, String> attributes) {
-        return attributes
-                .getOrDefault(CLEANUP_POLICY, "")
-                .toLowerCase(Locale.ROOT)
-                .startsWith(COMPACT);
-    }
-
-    /** Returns the values that were set on the topic. */
+    /** Returns the values that were set on the topic, through any protocol. */
     private static Map<String, String> values(Map<String, String> attributes) {
-        Map<String, String> values = new TreeMap<>();
-        if (attributes.containsKey(CLEANUP_POLICY)) {
-            values.put(CLEANUP_POLICY, isCompacted(attributes) ? COMPACT : DELETE);
-        }
+        Map<String, String> values = new TreeMap<>(attributes);
+        values.keySet().removeIf(name -> !isSetting(name));
+        values.computeIfPresent(CLEANUP_POLICY, (name, value) -> switch (CleanupPolicy.of(attributes)) {
+            case DELETE -> DELETE;
+            case COMPACTION -> COMPACT;
+            case COMPACTION_AND_DELETE -> value.toLowerCase(Locale.ROOT).replace("compaction", COMPACT);
+        });
         TopicRetention retention = TopicRetention.of(attributes);
         if (retention.timeMs() != TopicRetention.DEFAULT) {
-            values.put(
+            values.putIfAbsent(
                     RETENTION_MS,
                     retention.timeMs() == TopicRetention.UNLIMITED ? "-1" : Long.toString(retention.timeMs()));
         }
         if (retention.bytes() != TopicRetention.UNLIMITED) {
-            values.put(RETENTION_BYTES, Long.toString(retention.bytes()));
-        }
-        String window = attributes.get(Deduplication.WINDOW);
-        if (window != null) {
-            values.put(Deduplication.WINDOW, window);
+            values.putIfAbsent(RETENTION_BYTES, Long.toString(retention.bytes()));
         }
         return values;
+    }
+
+    private static boolean isSetting(String name) {
+        return name.equals(CLEANUP_POLICY) || name.equals(Deduplication.WINDOW) || TopicSetting.find(name) != null;
+    }
+
+    /** Returns the attributes of a new topic. */
+    Wanted attributes(Map<String, String> values) {
+        return edited(Map.of(), none -> values);
+    }
+
+    private Wanted edited(Map<String, String> current, UnaryOperator<Map<String, String>> edit) {
+        Map<String, String> before = values(current);
+        if (TopicRetention.of(current).untilConsumed()) {
+            before.put(RETENTION_MS, TopicRetention.CONSUMED); // shown as -1, but setting -1 is a change
+        }
+        Map<String, String> after = new TreeMap<>(edit.apply(before));
+        after.replaceAll((name, value) -> value.strip());
+        Predicate<String> isChanged = name -> !Objects.equals(before.get(name), after.get(name));
+        Map<String, String> attributes = new TreeMap<>(current);
+        RetentionAliases.clearChanged(attributes, isChanged);
+        attributes.keySet().removeIf(isChanged);
+        List<String> ignored = new ArrayList<>();
+        after.keySet().stream()
+                .filter(isChanged)
+                .forEach(name -> put(attributes, name, after.getOrDefault(name, ""), ignored));
+        if (!CleanupPolicy.of(attributes).deletes()) {
+            // Only under Kafka's names do the limits outlast a policy that gives them no effect.
+            values(attributes).forEach(attributes::putIfAbsent);
+            attributes.keySet().removeIf(TopicRetention::isAttribute);
+        }
+        require(CompactionSettings.problem(attributes));
+        return atLevel(new Wanted(RetentionAliases.resolve(attributes, current), ignored), current);
+    }
+
+    private Wanted atLevel(Wanted wanted, Map<String, String> current) {
+        FeatureLevel now = level.get();
+        if (now.isAtLeast(FeatureLevel.V0_2)) {
+            return wanted;
+        }
+        try {
+            var legacy = LegacyTopicSettings.of(wanted.attributes, current, now, broker.uncompactedMs());
+            return new Wanted(legacy.attributes(), legacy.ignored());
+        } catch (RejectedException tooNew) {
+            throw new AdminRejection(KafkaError.INVALID_CONFIG, tooNew.detail());
+        }
+    }
+
+    private void put(Map<String, String> attributes, String name, String value, List<String> ignored) {
+        TopicSetting setting = TopicSetting.find(name);
+        if (name.equals(CLEANUP_POLICY)) {
+            CleanupPolicy policy = value.isEmpty() ? null : CleanupPolicy.parse(value);
+            if (policy == null) {
+                throw AdminRejection.invalidConfig(name, value, "delete, compact or both");
+            }
+            attributes.put(name, policy == CleanupPolicy.COMPACTION_AND_DELETE ? value : policy.name());
+        } else if (name.equals(RETENTION_MS) && value.equals(TopicRetention.CONSUMED)) {
+            attributes.put(TopicRetention.TIME, value);
+        } else if (name.equals(Deduplication.WINDOW)) {
+            require(Deduplication.problem(value));
+            attributes.put(name, value);
+        } else if (setting != null) {
+            require(setting.problem(value));
+            checkAgainstServer(setting, value, ignored);
+            attributes.put(name, value);
+        } else {
+            throw AdminRejection.invalidConfig("setting", name, "one of Kafka's topic settings");
+        }
+    }
+
+    /** A single server takes the declarations that were written for a cluster, so that it can stand in for one. */
+    private void checkAgainstServer(TopicSetting setting, String value, List<String> ignored) {
+        if (setting == TopicSetting.MIN_INSYNC_REPLICAS && Long.parseLong(value) > broker.quorum()) {
+            if (broker.replicationFactor() > 1 && level.get().isAtLeast(FeatureLevel.V0_2)) {
+                throw AdminRejection.invalidConfig(
+                        setting.key(),
+                        value,
+                        "at most " + broker.quorum() + ", because a send waits for a majority of the replicas");
+            }
+            ignored.add(setting.key() + " (a partition has one replica)");
+        } else if (setting == TopicSetting.MAX_MESSAGE_BYTES && Long.parseLong(value) > setting.number(Map.of())) {
+            ignored.add(setting.key() + " above " + setting.number(Map.of()) + " (the server's limit for a value)");
+        }
+    }
+
+    private static void require(@Nullable String problem) {
+        if (problem != null) {
+            throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
+        }
     }
 
     /** Sends only the attributes that differ, so that a concurrent change of another one is kept. */
@@ -93,28 +206,17 @@ final class TopicConfigs implements ConfigResource {
             boolean validateOnly) {
         String stored = NameEscaping.escape(name);
         Map<String, String> current = admin.topics().settings(stored).attributes();
-        Map<String, String> values = values(current);
-        if (TopicRetention.of(current).untilConsumed()) {
-            values.put(RETENTION_MS, TopicRetention.CONSUMED); // shown as -1, but setting -1 is a change
-        }
-        Map<String, String> before = attributes(values).attributes();
-        TopicAttributes wanted = attributes(edit.apply(values));
-        if (isCompacted(before)
-                && !isCompacted(wanted.attributes())
-                && !wanted.attributes().containsKey(TopicRetention.TIME)) {
-            throw TopicAttributes.invalid(
-                    RETENTION_MS,
-                    "none",
-                    "a value in the request that adds the policy delete, because a compacted topic does not store it");
-        }
-        Map<String, String> changes = new TreeMap<>(wanted.attributes());
-        before.keySet().forEach(key -> changes.putIfAbsent(key, ""));
-        changes.entrySet().removeAll(before.entrySet());
-        if (validateOnly) {
+        Wanted wanted = edited(current, edit);
+        Map<String, String> changes = new TreeMap<>(wanted.attributes);
+        current.keySet().forEach(key -> changes.putIfAbsent(key, ""));
+        Map<String, String> unchanged = new TreeMap<>(current);
+        RetentionAliases.clearChanged(unchanged, key -> !Objects.equals(current.get(key), wanted.attributes.get(key)));
+        changes.entrySet().removeAll(unchanged.entrySet());
+        if (validateOnly || changes.isEmpty()) {
             caller.principal().requireManageTopic(stored);
         } else {
             var unused = admin.topics().update(stored, new TopicAdmin.Change(null, null, null, null, null, changes));
         }
-        return wanted.ignored();
+        return wanted.ignored;
     }
 }

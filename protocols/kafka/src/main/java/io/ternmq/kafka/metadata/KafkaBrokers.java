@@ -6,6 +6,7 @@ import io.ternmq.node.discovery.ListenerDirectory.Listener;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,38 @@ public final class KafkaBrokers {
     public int leader(KafkaConnection client, int shard) {
         int leader = directory.leader(shard);
         return client.isExternal() && leader != NO_LEADER ? own(client).id() : leader;
+    }
+
+    /** The brokers of a shard's partitions. The leader is the first replica. */
+    public record Replicas(int leader, List<Integer> all, List<Integer> inSync, List<Integer> offline) {}
+
+    public Replicas replicas(KafkaConnection client, int shard) {
+        ListenerDirectory.ShardReplicas known = directory.replicas(shard);
+        int realLeader = directory.leader(shard);
+        int leader =
+                client.isExternal() && realLeader != NO_LEADER ? own(client).id() : realLeader;
+        // A broker that only forwards to the leader takes a member's place, so that the count stays right.
+        List<Integer> all = Stream.concat(
+                        Stream.of(leader).filter(id -> id != NO_LEADER),
+                        known.members().stream().filter(id -> id != realLeader))
+                .limit(Math.max(1, known.members().size()))
+                .toList();
+        List<Integer> inSync = all.stream()
+                .filter(id -> id == leader || known.inSync().contains(id))
+                .toList();
+        List<Integer> listed = directory.listeners().stream().map(Listener::id).toList();
+        return new Replicas(
+                leader,
+                all,
+                inSync,
+                all.stream()
+                        .filter(id -> !inSync.contains(id) && !listed.contains(id))
+                        .toList());
+    }
+
+    /** Returns the number of nodes that store each partition. */
+    public int replicationFactor() {
+        return Math.max(1, directory.replicas(METADATA_SHARD).members().size());
     }
 
     /** Returns whether the client has come to the right broker for the shard's partitions. */

@@ -28,7 +28,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists brokers and topics, and auto-creates topics. A partition's only listed replica is its leader. */
+/** Lists brokers and topics, and auto-creates topics. */
 public final class MetadataHandler implements ApiHandler<Request, Response> {
 
     private static final UUID NO_ID = new UUID(0, 0);
@@ -87,7 +87,7 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
     private final class View {
 
         private final KafkaConnection client;
-        private final Map<Integer, List<Integer>> replicasByShard = new HashMap<>();
+        private final Map<Integer, KafkaBrokers.Replicas> replicasByShard = new HashMap<>();
 
         View(KafkaConnection client) {
             this.client = client;
@@ -162,23 +162,19 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
         private Topic describe(TopicPartitions topic, String name) {
             List<Partition> partitions = new ArrayList<>(topic.count());
             for (int i = 0; i < topic.count(); i++) {
-                List<Integer> replicas = replicasByShard.computeIfAbsent(topic.shard(i), this::replicas);
+                KafkaBrokers.Replicas replicas =
+                        replicasByShard.computeIfAbsent(topic.shard(i), shard -> brokers.replicas(client, shard));
                 partitions.add(new Partition(
-                        replicas.isEmpty() ? KafkaError.LEADER_NOT_AVAILABLE : KafkaError.NONE,
+                        replicas.leader() == KafkaBrokers.NO_LEADER ? KafkaError.LEADER_NOT_AVAILABLE : KafkaError.NONE,
                         i,
-                        replicas.isEmpty() ? KafkaBrokers.NO_LEADER : replicas.get(0),
+                        replicas.leader(),
                         topics.directory().epoch(topic, i),
-                        replicas,
-                        replicas,
-                        List.of()));
+                        replicas.all(),
+                        replicas.inSync(),
+                        replicas.offline()));
             }
             return new Topic(
                     KafkaError.NONE, name, topic.id(), topic.isInternal(), partitions, MetadataApi.OPERATIONS_OMITTED);
-        }
-
-        private List<Integer> replicas(int shard) {
-            int leader = brokers.leader(client, shard);
-            return leader == KafkaBrokers.NO_LEADER ? List.of() : List.of(leader);
         }
     }
 }

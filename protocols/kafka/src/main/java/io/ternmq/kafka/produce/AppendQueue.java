@@ -8,6 +8,7 @@ import io.ternmq.kafka.record.ProducedBatch;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.BatchLink;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -163,14 +164,16 @@ final class AppendQueue {
                 queued.batch,
                 batch,
                 Callback.of(
-                        offset -> completion.accept(() -> onStored(queued, offset)),
+                        appended -> completion.accept(() -> onStored(queued, appended)),
                         failure -> completion.accept(() -> onFailed(queued, failure))));
         return bytes;
     }
 
-    private void onStored(Queued queued, long baseOffset) {
+    private void onStored(Queued queued, Appended appended) {
+        long baseOffset = appended.baseOffset();
         busySinceMs = NOT_BUSY;
-        queued.batch.succeed(baseOffset < 0 && !client.isJavaClient() ? UNKNOWN_BASE_OFFSET : baseOffset);
+        queued.batch.succeed(
+                baseOffset < 0 && !client.isJavaClient() ? UNKNOWN_BASE_OFFSET : baseOffset, appended.appendTimeMs());
     }
 
     private void onFailed(Queued queued, RejectedException failure) {

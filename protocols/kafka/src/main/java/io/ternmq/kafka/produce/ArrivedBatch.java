@@ -32,8 +32,9 @@ record ArrivedBatch(
         return ProducedBatch.sequenceOf(records) != null;
     }
 
-    void succeed(long baseOffset) {
-        result.accept(new PartitionResponse(partition, KafkaError.NONE, baseOffset, NONE, NONE, List.of(), null));
+    void succeed(long baseOffset, long appendTimeMs) {
+        result.accept(
+                new PartitionResponse(partition, KafkaError.NONE, baseOffset, appendTimeMs, NONE, List.of(), null));
     }
 
     void fail(KafkaError error, @Nullable String detail) {

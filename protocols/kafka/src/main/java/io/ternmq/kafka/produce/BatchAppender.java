@@ -11,6 +11,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.Appended;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Decodes batches and passes them to their shards, within the memory budget. Thread-safe. */
@@ -46,8 +47,8 @@ final class BatchAppender {
         return batch.contentBytes() + (long) batch.count() * MESSAGE_BYTES;
     }
 
-    /** Makes one attempt. The result is the base offset. */
-    void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Long> callback) {
+    /** Makes one attempt. */
+    void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Appended> callback) {
         long bytes = heapBytes(batch);
         if (bytes > BATCH_HEAP_BYTES_MAX) {
             callback.onRejected(new RejectedException(
@@ -65,9 +66,9 @@ final class BatchAppender {
                     pending.topic().shard(pending.partition()),
                     batch,
                     Callback.of(
-                            offset -> {
+                            appended -> {
                                 release(bytes);
-                                callback.onSuccess(offset);
+                                callback.onSuccess(appended);
                             },
                             failure -> {
                                 release(bytes);

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes stored messages of any protocol as one uncompressed record batch. Not thread-safe. */
+/** Encodes stored messages of any protocol as an uncompressed record batch. A batch has only one log append time, so each new one begins another batch. Not thread-safe. */
 public final class BatchEncoder {
 
     /** The length of a batch without records. */
@@ -36,12 +36,16 @@ public final class BatchEncoder {
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final PropertyScanner scanner = new PropertyScanner();
-    private final long baseOffset;
     private final boolean isCompacted;
     private int lengthMax = Integer.MAX_VALUE;
     private boolean takesAnyFirst;
     private byte[] out;
     private int length = BatchLayout.RECORDS;
+
+    // The current batch.
+    private int start;
+    private long baseOffset;
+    private boolean isAppendTime;
     private int count;
     private long baseTimestamp = NONE;
     private long maxTimestamp = NONE;
@@ -86,7 +90,6 @@ public final class BatchEncoder {
     /** Adds the current message. The messages of a stored batch must be added in order, from its base on. */
     public boolean add(long offset, BatchedRecords message) {
         long timestamp = message.bornTimestamp();
-        baseTimestamp = count == 0 ? timestamp : baseTimestamp;
 
         byte[] value = message.bytes();
         int valueIndex = message.bodyIndex();
@@ -105,8 +108,15 @@ public final class BatchEncoder {
             describesBase = hasBaseProperties;
         }
         valueLength = isBodyNull && valueLength == 0 ? NONE : valueLength;
+        boolean hasAppendTime = (message.sysFlag() & SysFlag.APPEND_TIME) != 0;
+        boolean beginsBatch =
+                count > 0 && (hasAppendTime != isAppendTime || (isAppendTime && timestamp != baseTimestamp));
         int lengthBefore = length;
-        begin(offset, timestamp, bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
+        length += beginsBatch ? HEADER_BYTES : 0;
+        begin(
+                beginsBatch ? 0 : offset - baseOffset,
+                beginsBatch || count == 0 ? 0 : timestamp - baseTimestamp,
+                bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
         bytes(keySource, keyIndex, keyLength);
         bytes(value, valueIndex, valueLength);
         System.arraycopy(encodedHeaders, 0, out, length, encodedHeaders.length);
@@ -115,7 +125,17 @@ public final class BatchEncoder {
             length = lengthBefore;
             return false;
         }
-        count++;
+        if (beginsBatch) {
+            writeHeader(lengthBefore, offset);
+            start = lengthBefore;
+            baseOffset = offset;
+            maxTimestamp = NONE;
+            count = 0;
+        }
+        if (count++ == 0) {
+            baseTimestamp = timestamp;
+            isAppendTime = hasAppendTime;
+        }
         maxTimestamp = Math.max(maxTimestamp, timestamp);
         return true;
     }
@@ -166,15 +186,15 @@ public final class BatchEncoder {
 
     /** Uses the space after the records. */
     private byte[] encode(List<BinaryFields.Header> headers) {
-        int start = length;
+        int begin = length;
         reserve(RECORD_OVERHEAD_BYTES);
         varlong(headers.size());
         for (BinaryFields.Header header : headers) {
             bytes(utf8(header.name()));
             bytes(header.value());
         }
-        byte[] encoded = Arrays.copyOfRange(out, start, length);
-        length = start;
+        byte[] encoded = Arrays.copyOfRange(out, begin, length);
+        length = begin;
         return encoded;
     }
 
@@ -185,10 +205,8 @@ public final class BatchEncoder {
     }
 
     /** @param contentBytes the size of the key, the value and the headers, with their lengths */
-    private void begin(long offset, long timestamp, int contentBytes) {
+    private void begin(long offsetDelta, long timestampDelta, int contentBytes) {
         reserve(RECORD_OVERHEAD_BYTES + contentBytes);
-        long timestampDelta = timestamp - baseTimestamp;
-        long offsetDelta = offset - baseOffset;
         varlong(1L + varlongSize(timestampDelta) + varlongSize(offsetDelta) + contentBytes);
         out[length++] = 0; // attributes
         varlong(timestampDelta);
@@ -206,10 +224,20 @@ public final class BatchEncoder {
 
     /** Like {@link #finish(long)}, for messages that were all stored in one epoch of their partition. */
     public ByteBuffer finish(long nextOffset, int epoch) {
-        ByteBuffer batch = ByteBuffer.wrap(out, 0, length)
+        writeHeader(length, nextOffset);
+        ByteBuffer batches = ByteBuffer.wrap(out, 0, length);
+        for (int at = 0; at < length; at += BatchLayout.LEADER_EPOCH + batches.getInt(at + BatchLayout.LENGTH)) {
+            batches.putInt(at + BatchLayout.LEADER_EPOCH, epoch); // not covered by the checksum
+        }
+        return batches;
+    }
+
+    private void writeHeader(int end, long nextOffset) {
+        ByteBuffer batch = ByteBuffer.wrap(out)
+                .slice(start, end - start)
+                .putShort(BatchLayout.ATTRIBUTES, (short) (isAppendTime ? BatchLayout.LOG_APPEND_TIME : 0))
                 .putLong(BatchLayout.BASE_OFFSET, baseOffset)
-                .putInt(BatchLayout.LENGTH, length - BatchLayout.LEADER_EPOCH)
-                .putInt(BatchLayout.LEADER_EPOCH, epoch)
+                .putInt(BatchLayout.LENGTH, end - start - BatchLayout.LEADER_EPOCH)
                 .put(BatchLayout.MAGIC, BatchLayout.VERSION)
                 .putInt(BatchLayout.LAST_OFFSET_DELTA, Math.toIntExact(nextOffset - 1 - baseOffset))
                 .putLong(BatchLayout.BASE_TIMESTAMP, baseTimestamp)
@@ -218,7 +246,7 @@ public final class BatchEncoder {
                 .putShort(BatchLayout.PRODUCER_EPOCH, (short) NONE)
                 .putInt(BatchLayout.BASE_SEQUENCE, NONE)
                 .putInt(BatchLayout.COUNT, count);
-        return batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
+        batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
     }
 
     private static byte[] utf8(String text) {

@@ -26,6 +26,7 @@ final class BatchLayout {
     /** The attribute bits. */
     static final int COMPRESSION_MASK = 0x07;
 
+    static final int LOG_APPEND_TIME = 0x08;
     static final int TRANSACTIONAL = 0x10;
     static final int CONTROL = 0x20;
 

@@ -32,6 +32,7 @@ public final class ProducedBatch implements ProduceRequest {
     private final long baseTimestamp;
     private final @Nullable ProducerSequence sequence;
     private final int recordsBytes;
+    private final int sentBytes;
     private final RecordCursor in;
     private final UnsafeBuffer view;
     private final PropertiesEncoder properties;
@@ -47,6 +48,7 @@ public final class ProducedBatch implements ProduceRequest {
      */
     public ProducedBatch(String topic, int queue, ByteBuffer batch, PropertiesEncoder properties, long nowMs) {
         check(batch);
+        this.sentBytes = batch.limit();
         this.topic = topic;
         this.queue = queue;
         this.properties = properties;
@@ -125,6 +127,11 @@ public final class ProducedBatch implements ProduceRequest {
     @Override
     public int count() {
         return count;
+    }
+
+    @Override
+    public long sentBytes() {
+        return sentBytes;
     }
 
     @Override

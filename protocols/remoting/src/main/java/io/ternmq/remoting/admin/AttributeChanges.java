@@ -1,8 +1,11 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.protocol.attribute.RetentionAliases;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * removes it.
  */
 final class AttributeChanges {
+    /** A comma, unless it continues a list of cleanup policies. */
+    private static final Pattern SEPARATOR = Pattern.compile("(?i),(?! ?(delete|compact|compaction)(,|$))");
+
     private AttributeChanges() {}
 
     /** Parses a comma-separated list of changes. The keys of the result keep their sign. */
@@ -18,7 +24,7 @@ final class AttributeChanges {
         if (text == null || text.isBlank()) {
             return changes;
         }
-        for (String part : text.split(",", -1)) {
+        for (String part : SEPARATOR.split(text, -1)) {
             int equals = part.indexOf('=');
             if (equals < 0) {
                 changes.put(part.strip(), "");
@@ -34,6 +40,8 @@ final class AttributeChanges {
     /** Returns the attributes with the changes applied. A name without a sign is treated like one with a plus sign. */
     static Map<String, String> apply(Map<String, String> current, Map<String, String> changes) {
         Map<String, String> changed = new TreeMap<>(current);
+        RetentionAliases.clearChanged(
+                changed, name -> Stream.of("", "+", "-").anyMatch(sign -> changes.containsKey(sign + name)));
         changes.forEach((name, value) -> {
             if (name.startsWith("-")) {
                 changed.remove(name.substring(1));

@@ -292,7 +292,7 @@ public final class Application {
                         "compacted",
                         java,
                         settings.address().startsWith("file:") ? 40 : 200,
-                        new CompactionWorkload()::step);
+                        new CompactionWorkload(java)::step);
             case BATCH_HANDLERS -> afterUpgrade(this::startBatchHandler);
             case LANES -> startLanes();
             case RECEIVERS -> startReceiver();

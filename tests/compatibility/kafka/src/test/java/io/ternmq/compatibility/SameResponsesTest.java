@@ -100,7 +100,7 @@ class SameResponsesTest {
                         new NewTopic(BARRIER, 1, (short) 1),
                         new NewTopic(RequestScript.PIPELINED, 2, (short) 1),
                         new NewTopic(RequestScript.COMPACTED, 2, (short) 1)
-                                .configs(Map.of("cleanup.policy", "compact"))))
+                                .configs(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"))))
                 .all()
                 .get();
         awaitApplied(admin);

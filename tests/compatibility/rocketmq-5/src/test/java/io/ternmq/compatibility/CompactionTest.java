@@ -66,6 +66,9 @@ class CompactionTest {
             List<MessageExt> all = mq.messagesOf(topic, KEYS * VERSIONS + 1);
             assertThat(all).hasSize(KEYS * VERSIONS + 1);
 
+            var prompt = new TopicConfig(topic, 1, 1, 6);
+            prompt.setAttributes(Map.of("+max.compaction.lag.ms", "1"));
+            mq.admin().createAndUpdateTopicConfig(mq.brokerAddress(), prompt);
             outlive(producer, queue);
             mq.closeClients();
             server.kill();

@@ -160,11 +160,11 @@ class KafkaAdminTest {
                         "cleanup.policy",
                         "keep",
                         "message.timestamp.type",
-                        "LogAppendTime",
+                        "Now",
                         "delete.retention.ms",
-                        "18000001",
+                        "-1",
                         "min.compaction.lag.ms",
-                        "18000001",
+                        "-1",
                         "retension.ms",
                         "1")
                 .forEach((name, value) -> assertRejected(
@@ -197,32 +197,12 @@ class KafkaAdminTest {
         assertThat(configs("kept")).containsEntry("retention.ms", "18000000").containsEntry("retention.bytes", "5000");
 
         alter("kept", "cleanup.policy", "compact", AlterConfigOp.OpType.SET);
-        assertThat(configs("kept")).containsEntry("cleanup.policy", "compact").containsEntry("retention.bytes", "-1");
+        assertThat(configs("kept")).containsEntry("cleanup.policy", "compact").containsEntry("retention.bytes", "5000");
         assertFails(
                 admin.deleteRecords(Map.of(new TopicPartition("kept", 0), RecordsToDelete.beforeOffset(0)))
                         .all(),
                 PolicyViolationException.class,
                 "");
-    }
-
-    @Test
-    void aCompactedTopicStartsDeletingOnlyWithAnExplicitRetention() throws Exception {
-        var settings = Map.of("cleanup.policy", "compact", "retention.ms", "-1", "delete.retention.ms", "18000000");
-        admin.createTopics(List.of(new NewTopic("table", 1, (short) 1).configs(settings)))
-                .all()
-                .get();
-        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "table");
-        var delete = new AlterConfigOp(new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.APPEND);
-        var forever = new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
-
-        assertFails(
-                admin.incrementalAlterConfigs(Map.of(topic, List.of(delete))).all(),
-                InvalidConfigurationException.class,
-                "retention.ms");
-        admin.incrementalAlterConfigs(Map.of(topic, List.of(delete, forever)))
-                .all()
-                .get();
-        assertThat(configs("table")).containsEntry("retention.ms", "-1");
     }
 
     @Test
@@ -244,7 +224,7 @@ class KafkaAdminTest {
     void ignoredSettingsAreNamedInTheResponse() throws Exception {
         create("tuned", 1);
         var configs = List.of(
-                new AlterConfigsApi.Config("segment.bytes", "1048576"),
+                new AlterConfigsApi.Config("min.insync.replicas", "2"),
                 new AlterConfigsApi.Config("cleanup.policy", "compact,delete"),
                 new AlterConfigsApi.Config("retention.ms", "60000"));
         try (var client = new WireClient(server.kafkaPorts().get(0))) {
@@ -257,14 +237,8 @@ class KafkaAdminTest {
                     .get(0);
 
             assertThat(result.errorCode()).isEqualTo(KafkaError.NONE);
-            assertThat(result.errorMessage())
-                    .startsWith("ignored: compact in cleanup.policy")
-                    .contains("segment.bytes");
+            assertThat(result.errorMessage()).startsWith("ignored: min.insync.replicas");
         }
-        assertThat(configs("tuned"))
-                .containsEntry("cleanup.policy", "delete")
-                .containsEntry("retention.ms", "60000")
-                .doesNotContainKey("segment.bytes");
     }
 
     @Test

@@ -1,0 +1,149 @@
+package io.ternmq.protocol.attribute;
+
+import io.ternmq.protocol.message.MessageRecordLayout;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kafka's topic settings, except {@link CleanupPolicy}. Each is stored as it was given, as the attribute of its name.
+ */
+public enum TopicSetting {
+    // These are honoured.
+    RETENTION_MS(limit(1_000), "-1"),
+    RETENTION_BYTES(limit(1_024), "-1"),
+    MIN_CLEANABLE_DIRTY_RATIO(new Range("0 to 1", TopicSetting::isRatio), "0.5"),
+    MIN_COMPACTION_LAG_MS(atLeast(0), "0"),
+    MAX_COMPACTION_LAG_MS(atLeast(1), Long.toString(Long.MAX_VALUE)),
+    DELETE_RETENTION_MS(atLeast(0), "86400000"),
+    /** Messages younger than this and than the default are not compacted, like those of Kafka's active segment. */
+    SEGMENT_MS(atLeast(1), "60000"),
+    MAX_MESSAGE_BYTES(between(0, Integer.MAX_VALUE), Integer.toString(MessageRecordLayout.BODY_BYTES_MAX)),
+    MESSAGE_TIMESTAMP_TYPE(oneOf("CreateTime", "LogAppendTime"), "CreateTime"),
+    MESSAGE_TIMESTAMP_BEFORE_MAX_MS(atLeast(0), Long.toString(Long.MAX_VALUE)),
+    MESSAGE_TIMESTAMP_AFTER_MAX_MS(atLeast(0), Long.toString(Long.MAX_VALUE)),
+    MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS(atLeast(0), Long.toString(Long.MAX_VALUE)),
+
+    // These tune Kafka's files and replicas, and have no effect.
+    COMPRESSION_TYPE(oneOf("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"), "producer"),
+    COMPRESSION_GZIP_LEVEL(between(-1, 9), "-1"),
+    COMPRESSION_LZ4_LEVEL(between(1, 17), "9"),
+    COMPRESSION_ZSTD_LEVEL(between(-131_072, 22), "3"),
+    FILE_DELETE_DELAY_MS(atLeast(0), "60000"),
+    FLUSH_MESSAGES(atLeast(1), Long.toString(Long.MAX_VALUE)),
+    FLUSH_MS(atLeast(0), Long.toString(Long.MAX_VALUE)),
+    FOLLOWER_REPLICATION_THROTTLED_REPLICAS(text(), ""),
+    LEADER_REPLICATION_THROTTLED_REPLICAS(text(), ""),
+    INDEX_INTERVAL_BYTES(atLeast(0), "4096"),
+    LOCAL_RETENTION_BYTES(atLeast(-2), "-2"),
+    LOCAL_RETENTION_MS(atLeast(-2), "-2"),
+    MESSAGE_DOWNCONVERSION_ENABLE(flag(), "true"),
+    MESSAGE_FORMAT_VERSION(text(), "3.0-IV1"),
+    MIN_INSYNC_REPLICAS(atLeast(1), "1"),
+    PREALLOCATE(flag(), "false"),
+    REMOTE_LOG_COPY_DISABLE(flag(), "false"),
+    REMOTE_LOG_DELETE_ON_DISABLE(flag(), "false"),
+    REMOTE_STORAGE_ENABLE(flag(), "false"),
+    SEGMENT_BYTES(atLeast(1), "1073741824"),
+    SEGMENT_INDEX_BYTES(atLeast(1), "10485760"),
+    SEGMENT_JITTER_MS(atLeast(0), "0"),
+    UNCLEAN_LEADER_ELECTION_ENABLE(flag(), "false");
+
+    private static final int VALUE_CHARS_MAX = 4_096;
+    private static final Map<String, TopicSetting> BY_KEY =
+            Stream.of(values()).collect(Collectors.toMap(TopicSetting::key, setting -> setting));
+
+    private final String key = name().toLowerCase(Locale.ROOT).replace('_', '.');
+
+    @SuppressWarnings("ImmutableEnumChecker") // the predicates have no state
+    private final Range range;
+
+    private final String defaultValue;
+
+    /** @param contains may throw {@link NumberFormatException} */
+    private record Range(String text, Predicate<String> contains) {}
+
+    TopicSetting(Range range, String defaultValue) {
+        this.range = range;
+        this.defaultValue = defaultValue;
+    }
+
+    public static @Nullable TopicSetting find(String key) {
+        return BY_KEY.get(key);
+    }
+
+    /** Returns the name of the setting and of its attribute. */
+    public String key() {
+        return key;
+    }
+
+    /** Returns whether Kafka 4 has dropped the setting. */
+    public boolean isObsolete() {
+        return this == MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS
+                || this == MESSAGE_DOWNCONVERSION_ENABLE
+                || this == MESSAGE_FORMAT_VERSION;
+    }
+
+    /** Returns an error message, or null if the value is valid. */
+    public @Nullable String problem(String value) {
+        return isValid(value) ? null : key + ": " + value + " (expected: " + range.text + ")";
+    }
+
+    /** Returns whether the attributes have a valid value. */
+    public boolean isSet(Map<String, String> attributes) {
+        String value = attributes.get(key);
+        return value != null && isValid(value);
+    }
+
+    /** Returns the value, or else the default. */
+    public String value(Map<String, String> attributes) {
+        return isSet(attributes) ? attributes.getOrDefault(key, defaultValue) : defaultValue;
+    }
+
+    /** Returns the {@link #value} of a setting that is an integer. */
+    public long number(Map<String, String> attributes) {
+        return Long.parseLong(value(attributes));
+    }
+
+    private boolean isValid(String value) {
+        try {
+            return value.length() <= VALUE_CHARS_MAX && range.contains.test(value);
+        } catch (NumberFormatException notANumber) {
+            return false;
+        }
+    }
+
+    private static Range atLeast(long min) {
+        return new Range(min + " or more", value -> Long.parseLong(value) >= min);
+    }
+
+    private static Range between(long min, long max) {
+        return new Range(min + " to " + max, value -> Long.parseLong(value) >= min && Long.parseLong(value) <= max);
+    }
+
+    private static Range limit(long min) {
+        return new Range(
+                "-1, or " + min + " or more", value -> Long.parseLong(value) == -1 || Long.parseLong(value) >= min);
+    }
+
+    private static Range oneOf(String... words) {
+        return new Range("one of " + String.join(", ", words), List.of(words)::contains);
+    }
+
+    private static Range flag() {
+        return new Range("true or false", value -> value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false"));
+    }
+
+    private static Range text() {
+        return new Range("at most " + VALUE_CHARS_MAX + " characters", value -> true);
+    }
+
+    private static boolean isRatio(String value) {
+        double ratio = Double.parseDouble(value);
+        return ratio >= 0 && ratio <= 1;
+    }
+}
